@@ -23,7 +23,7 @@ public final class PeerSettings {
     public static List<Finding> checkFiles(Table settings) {
         return new FileChecks(settings, Path::of)
                 .identity("tls.certificate", "tls.key", "tls.key_password")
-                .authorities("tls.trusted")
+                .caBundle("tls.trusted")
                 .findings();
     }
 
@@ -61,6 +61,10 @@ public final class PeerSettings {
             } catch (IllegalArgumentException e) {
                 findings.add(Finding.invalid(key, key + ": " + e.getMessage()));
             }
+        }
+        if (hasTls == settings.text("tls.key").isEmpty()
+                || hasTls == settings.text("tls.trusted").isEmpty()) {
+            findings.add(Finding.invalid("tls", "tls.certificate, tls.key and tls.trusted must be set together"));
         }
         if (isOpen && !hasTls && !settings.flag("insecure")) {
             findings.add(Finding.invalid(

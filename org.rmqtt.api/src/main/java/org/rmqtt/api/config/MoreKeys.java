@@ -81,7 +81,10 @@ public @interface MoreKeys {
         /** Its default, written as in a file; no element for none. */
         String[] absent() default {};
 
-        /** Whether each table of its list must set it. A table is exempt while its key {@code enable} is false. */
+        /**
+         * Whether each table of its list must set it. An empty string that its pattern or check rejects is {@link
+         * Finding.Kind#UNUSABLE}. A table is exempt while its key {@code enable} is false.
+         */
         boolean required() default false;
 
         /** What it does, for forms, {@code rmqttd check} and the reference. */

@@ -128,7 +128,7 @@ public record Settings(String pid) {
 
     /** What to throw for a value that cannot be. */
     public IllegalArgumentException bad(String key, Object value, String why) {
-        return new IllegalArgumentException(
-                pid + ": " + key + " = " + (KeyCatalog.isSecret(key, value) ? "..." : value) + ": " + why);
+        return new InvalidSettingException(
+                key, pid + ": " + key + " = " + (KeyCatalog.isSecret(key, value) ? "..." : value) + ": " + why);
     }
 }

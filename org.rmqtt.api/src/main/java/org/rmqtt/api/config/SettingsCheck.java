@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  *
  * <p>It also runs while its bundle is not installed, and in {@code rmqttd check}, which has no framework. It may therefore use only
  * the JDK, this API and the classes of its own jar and of its nested jars. It must be thread-safe and must have no side
- * effects. Only {@link #checkUsable} may block.
+ * effects. Only {@link #checkUsable} and {@link #checkStart} may block.
  */
 @ConsumerType
 public interface SettingsCheck {
@@ -41,8 +41,9 @@ public interface SettingsCheck {
     }
 
     /**
-     * Finds what would keep the plug-in from working on a node. Only {@code rmqttd check} calls this, for a plug-in that would be
-     * started. The plug-in itself has to handle these cases when it starts.
+     * Finds what would keep the plug-in from working on a node. {@code rmqttd check} calls this for a plug-in that would be
+     * started. The broker calls it after {@link #checkUsable}, and its findings refuse the same. Nothing is refused at startup, so
+     * the plug-in itself has to handle these cases too.
      *
      * @param node the values of {@code rmqtt.toml} by key, without listeners; {@code node.id} and {@code http.laddr} are always set
      */

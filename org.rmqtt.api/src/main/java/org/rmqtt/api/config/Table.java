@@ -106,6 +106,14 @@ public final class Table {
         return found;
     }
 
+    /** The values that are set, as a component gets them, without those of nested tables. */
+    public Map<String, Object> properties() {
+        Map<String, Object> properties = new HashMap<>(values);
+        properties.replaceAll(
+                (key, value) -> value instanceof List<?> ? texts(key).toArray(String[]::new) : value);
+        return properties;
+    }
+
     /** The tables of a list, in the order of the file. */
     public List<Table> tables(String list) {
         declared(list);

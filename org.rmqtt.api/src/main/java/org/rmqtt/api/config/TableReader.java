@@ -124,12 +124,24 @@ final class TableReader {
         parent.schema().lists().forEach((list, schema) -> {
             for (Table table : parent.tables(list)) {
                 if (!table.declares(ENABLE) || !table.text(ENABLE).equals("false")) {
-                    schema.keys().stream().filter(DeclaredKey::isRequired).forEach(key -> table.require(key.name())
-                            .ifPresent(findings::add));
+                    schema.keys().stream().filter(DeclaredKey::isRequired).forEach(key -> require(table, key));
                     requireKeys(table);
                 }
             }
         });
+    }
+
+    /** The check of a key skips the empty string, which stands for no value. A required key needs one. */
+    private void require(Table table, DeclaredKey key) {
+        table.require(key.name()).ifPresent(findings::add);
+        if (table.has(key.name()) && !key.isList() && table.text(key.name()).isEmpty()) {
+            try {
+                key.check().accept("");
+            } catch (IllegalArgumentException e) {
+                String path = table.path() + key.name();
+                findings.add(new Finding(path, Finding.Kind.UNUSABLE, path + " is empty: " + e.getMessage()));
+            }
+        }
     }
 
     private void run(SettingsCheck check, Table settings) {

@@ -2,10 +2,12 @@ package org.rmqtt.ban;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-ban.toml}. */
 @ObjectClassDefinition(name = "RMQTT bans", description = "All changes take effect immediately.")
+@MoreKeys(checks = BanCheck.class)
 @interface BanConfig {
     /** An address is banned at so many refused credentials in a period. */
     @AttributeDefinition(

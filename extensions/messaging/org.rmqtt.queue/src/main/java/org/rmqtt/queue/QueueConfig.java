@@ -144,7 +144,7 @@ import org.rmqtt.api.tenant.Tenant;
                     findings.add(
                             Finding.invalid(queue.path() + "name", "there may be at most " + MAX_QUEUES + " queues"));
                 }
-                if (queue.has("shared_group")
+                if (!queue.text("shared_group").isEmpty()
                         && !groups.add(List.of(
                                 queue.text("tenant"), queue.text("shared_group"), queue.text("topic_filter")))) {
                     findings.add(Finding.invalid(

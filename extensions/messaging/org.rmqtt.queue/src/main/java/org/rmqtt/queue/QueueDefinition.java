@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.WhenFull;
@@ -45,12 +46,16 @@ record QueueDefinition(
     }
 
     /**
-     * Reads the plug-in's properties.
+     * Reads the plug-in's properties. It skips an unusable table, which the broker reports, so that the other queues run.
      *
      * @throws IllegalArgumentException if any is invalid
      */
     static List<QueueDefinition> read(Map<String, ?> properties) {
-        return KeySchema.of(QueueConfig.class).read(properties).usable().tables("queues").stream()
+        KeySchema.Reading reading = KeySchema.of(QueueConfig.class).read(properties);
+        return reading.usable().tables("queues").stream()
+                .filter(table -> reading.findings().stream()
+                        .noneMatch(finding -> finding.kind() == Finding.Kind.UNUSABLE
+                                && finding.path().startsWith(table.path())))
                 .map(QueueDefinition::of)
                 .toList();
     }
@@ -73,7 +78,7 @@ record QueueDefinition(
     }
 
     private static Optional<String> optional(Table table, String key) {
-        return table.has(key) ? Optional.of(table.text(key)) : Optional.empty();
+        return Optional.of(table.text(key)).filter(text -> !text.isEmpty());
     }
 
     boolean isOrdered() {

@@ -1,22 +1,22 @@
 package org.rmqtt.opentelemetry;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 
-/** Checks whether the exporter would reject its endpoint or the CA certificates for it. */
+/** Checks whether the exporter would reject its endpoint, headers or CA certificates. */
 final class EndpointCheck implements SettingsCheck {
     @Override
-    public List<Finding> checkStart(Table settings, Map<String, Object> node) {
-        return settings.text("endpoint").matches("(?s).*[@?#].*")
-                ? List.of(Finding.invalid(
-                        "endpoint",
-                        "endpoint must not contain credentials, a query or a fragment; put credentials in headers"))
-                : List.of();
+    public List<Finding> check(Table settings) {
+        String[] headers = settings.texts("headers").toArray(String[]::new);
+        List<Finding> found = new ArrayList<>();
+        found.addAll(Finding.ofParser("endpoint", () -> OtlpSettings.endpoint(settings.text("endpoint"))));
+        found.addAll(Finding.ofParser("headers", () -> OtlpSettings.headers(headers)));
+        return found;
     }
 
     @Override

@@ -69,7 +69,7 @@ record OtlpSettings(
         return HostAlias.reveal(endpoint.toString());
     }
 
-    private static URI endpoint(String text) {
+    static URI endpoint(String text) {
         URI uri;
         try {
             uri = HttpCalls.url(text);
@@ -90,7 +90,7 @@ record OtlpSettings(
                 : CHECK.bad("endpoint", text, "it must be http://host:port/path or https://host:port/path");
     }
 
-    private static Map<String, String> headers(String[] texts) {
+    static Map<String, String> headers(String[] texts) {
         Map<String, String> headers = new LinkedHashMap<>();
         for (int i = 0; i < texts.length; i++) {
             Matcher matcher = HEADER.matcher(texts[i]);

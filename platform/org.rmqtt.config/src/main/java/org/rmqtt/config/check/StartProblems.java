@@ -1,15 +1,10 @@
 package org.rmqtt.config.check;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.Finding;
-import org.rmqtt.api.config.InvalidSettingException;
-import org.rmqtt.api.config.SettingsCheck;
-import org.rmqtt.api.config.Table;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.PluginCatalog;
@@ -19,11 +14,8 @@ import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.sync.UsabilityCheck;
 
 /** What a start would find wrong with values that are right in themselves: missing plug-ins, certificates, and what plug-ins find. */
-final class StartProblems {
-    private final Map<String, Map<String, Object>> properties;
+public final class StartProblems {
     private final List<Problem> found = new ArrayList<>();
-
-    private final PluginCatalog catalog;
 
     private final Loaded loaded;
     private final UsabilityCheck usability;
@@ -31,11 +23,10 @@ final class StartProblems {
     private StartProblems(Loaded loaded, UsabilityCheck usability) {
         this.loaded = loaded;
         this.usability = usability;
-        catalog = usability.catalog();
-        properties = loaded.properties();
     }
 
-    static List<Problem> of(Loaded loaded, UsabilityCheck usability, Set<String> started, Set<String> there) {
+    /** Takes the plug-ins that would start, and those that are installed. */
+    public static List<Problem> of(Loaded loaded, UsabilityCheck usability, Set<String> started, Set<String> there) {
         StartProblems problems = new StartProblems(loaded, usability);
         PluginCatalog catalog = usability.catalog();
         for (String plugin : started) {
@@ -93,31 +84,11 @@ final class StartProblems {
 
     private void plugin(String plugin, Section section) {
         isUsable(plugin, section.pid());
-        Table settings = section.schema()
-                .read(properties.getOrDefault(section.pid(), Map.of()))
-                .settings();
-        for (SettingsCheck check : section.schema().checks()) {
-            try {
-                for (Finding finding : check.checkStart(settings, node())) {
-                    boolean isError = finding.kind() == Finding.Kind.INVALID || finding.kind() == Finding.Kind.FLAW;
-                    found.add(new Problem(
-                            isError ? Problem.Severity.ERROR : Problem.Severity.WARNING,
-                            plugin + ": " + finding.text()));
-                }
-            } catch (InvalidSettingException e) {
-                error(plugin + ": " + e.getMessage());
-            } catch (RuntimeException | LinkageError e) {
-                error(plugin + ": the check " + check.getClass().getName() + " failed: " + e);
-            }
+        for (Finding finding : usability.startFindings(loaded, plugin)) {
+            boolean isError = List.of(Finding.Kind.INVALID, Finding.Kind.FLAW, Finding.Kind.UNUSABLE)
+                    .contains(finding.kind());
+            found.add(new Problem(
+                    isError ? Problem.Severity.ERROR : Problem.Severity.WARNING, plugin + ": " + finding.text()));
         }
-    }
-
-    /** The values of {@code rmqtt.toml} by key. */
-    private Map<String, Object> node() {
-        Map<String, Object> node = new HashMap<>();
-        catalog.main().forEach((name, section) -> properties
-                .getOrDefault(section.pid(), Map.of())
-                .forEach((key, value) -> node.put(name + "." + key, value)));
-        return node;
     }
 }

@@ -66,6 +66,7 @@ public final class Loader {
         List<Loaded.BuiltInRules> builtIn = loader.builtInRules();
         PluginFiles.check(sources, catalog, loader.listed(), builtIn, loader.findings);
         loader.keys.keySet().forEach(loader::checkAsWhole);
+        catalog.main().values().forEach(loader::checkAsWhole);
         loader.listeners();
         loader.http();
         loader.log();
@@ -283,6 +284,7 @@ public final class Loader {
             switch (found.kind()) {
                 case INVALID -> findings.add(isStarted ? Severity.ERROR : Severity.WARNING, where, found.text());
                 case FLAW -> findings.add(Severity.FLAW, where, found.text());
+                case UNUSABLE -> findings.add(isStarted ? Severity.FLAW : Severity.WARNING, where, found.text());
                 case WARNING -> findings.add(Severity.WARNING, where, found.text());
                 case UNKNOWN -> findings.addUnknownKey(where, known.explain(found));
                 case IGNORED -> {
@@ -291,6 +293,21 @@ public final class Loader {
                     }
                 }
             }
+        }
+    }
+
+    /** No check of a section of {@code rmqtt.toml} keeps a broker from starting. */
+    private void checkAsWhole(Section section) {
+        if (section.component().checks().isEmpty()) {
+            return;
+        }
+        Map<String, Value> own = values.getOrDefault(section.pid(), Map.of());
+        Map<String, Object> properties = new LinkedHashMap<>();
+        own.forEach((key, value) -> properties.put(key, value.value()));
+        for (Finding found : section.component().read(properties).findings()) {
+            String location =
+                    own.containsKey(found.path()) ? own.get(found.path()).location() : "configuration";
+            findings.add(Severity.FLAW, findings.at(location), found.text());
         }
     }
 

@@ -104,7 +104,7 @@ public final class ConfigStore {
 
     /** Throws an {@link IllegalArgumentException} if the changes are invalid, or if this node could not use them. */
     public void check(String pid, Map<String, ?> changes) {
-        requireUsable(plan(pid, convert(pid, changes), true));
+        requireUsable(pid, plan(pid, convert(pid, changes), true));
     }
 
     /**
@@ -117,7 +117,7 @@ public final class ConfigStore {
         Map<String, Object> changes = convert(pid, requested);
         Plan plan = plan(pid, changes, true);
         if (!pid.equals(Catalog.PLUGINS_PID)) {
-            requireUsable(plan);
+            requireUsable(pid, plan);
         }
         Path file = plan.file;
         FileText before = file == null ? FileText.of("") : textOf(file, texts);
@@ -166,10 +166,13 @@ public final class ConfigStore {
         change(pid, changes);
     }
 
-    private void requireUsable(Plan plan) {
-        usability.refusal(loaded, plan.loaded).ifPresent(reason -> {
-            throw new IllegalArgumentException(reason);
-        });
+    private void requireUsable(String pid, Plan plan) {
+        usability
+                .refusalToSave(loaded, plan.loaded, pid)
+                .or(() -> usability.refusal(loaded, plan.loaded))
+                .ifPresent(reason -> {
+                    throw new IllegalArgumentException(reason);
+                });
     }
 
     private static FileText textOf(Path file, Map<Path, FileText> texts) {

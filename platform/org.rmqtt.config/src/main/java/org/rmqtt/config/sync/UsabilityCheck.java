@@ -1,18 +1,22 @@
 package org.rmqtt.config.sync;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.InvalidSettingException;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
@@ -37,6 +41,7 @@ public record UsabilityCheck(PluginCatalog catalog, ConfigFiles files, Predicate
             } else if (section != null && !(pid.contains("~") && properties.isEmpty())) {
                 KeySchema.Reading reading = section.component().read(properties);
                 reading.usable();
+                found.addAll(unusable(reading));
                 String main = Objects.toString(files.main(), null);
                 for (SettingsCheck check : section.component().checks()) {
                     found.addAll(check.checkUsable(reading.settings(), name -> ConfigFile.beside(main, name)));
@@ -50,16 +55,70 @@ public record UsabilityCheck(PluginCatalog catalog, ConfigFiles files, Predicate
         return found;
     }
 
+    private static List<Finding> unusable(KeySchema.Reading reading) {
+        return reading.findings().stream()
+                .filter(finding -> finding.kind() == Finding.Kind.UNUSABLE)
+                .toList();
+    }
+
+    /** What the checks of a plug-in find by comparing its settings with those of the node. */
+    public List<Finding> startFindings(Loaded loaded, String plugin) {
+        Section section = catalog.of(plugin);
+        if (section == null) {
+            return List.of();
+        }
+        Map<String, Map<String, Object>> properties = loaded.properties();
+        Map<String, Object> node = new HashMap<>();
+        catalog.main().forEach((name, each) -> properties
+                .getOrDefault(each.pid(), Map.of())
+                .forEach((key, value) -> node.put(name + "." + key, value)));
+        Table settings = section.schema()
+                .read(properties.getOrDefault(section.pid(), Map.of()))
+                .settings();
+        List<Finding> found = new ArrayList<>();
+        for (SettingsCheck check : section.schema().checks()) {
+            try {
+                found.addAll(check.checkStart(settings, node));
+            } catch (InvalidSettingException e) {
+                found.add(Finding.invalid(e.path(), String.valueOf(e.getMessage())));
+            } catch (RuntimeException | LinkageError e) {
+                found.add(Finding.invalid("", "the check " + check.getClass().getName() + " failed: " + e));
+            }
+        }
+        return found;
+    }
+
+    /** All that {@code rmqttd check} finds for a PID that is in use. */
+    private List<Finding> allFindings(Loaded loaded, String pid) {
+        List<Finding> found = new ArrayList<>(findings(loaded, pid));
+        pluginOf(pid).ifPresent(plugin -> found.addAll(startFindings(loaded, plugin)));
+        return found;
+    }
+
+    private Optional<String> pluginOf(String pid) {
+        return Paths.of(pid, "", catalog).map(Paths.Place::plugin);
+    }
+
+    /** Why a run-time change must not be saved even if its plug-in is stopped: it adds a value that no node can use. */
+    Optional<String> refusalToSave(Loaded before, Loaded after, String pid) {
+        return pluginOf(pid).map(catalog::of).flatMap(section -> {
+            Function<Loaded, List<Finding>> findings =
+                    loaded -> unusable(section.schema().read(loaded.properties().getOrDefault(pid, Map.of())));
+            return newProblem(before, after, findings);
+        });
+    }
+
     /** Why a stopped plug-in must not be started. */
     Optional<String> refusalToStart(Loaded loaded, String plugin) {
-        return findings(loaded, KeyCatalog.pid(plugin)).stream()
-                .filter(finding -> finding.kind() == Finding.Kind.INVALID && !isRunning.test(plugin))
+        return allFindings(loaded, KeyCatalog.pid(plugin)).stream()
+                .filter(finding -> finding.kind() == Finding.Kind.INVALID || finding.kind() == Finding.Kind.UNUSABLE)
+                .filter(finding -> !isRunning.test(plugin))
                 .findFirst()
                 .map(finding -> plugin + " cannot start: " + finding.text());
     }
 
     /** Why a configuration must not replace another one. A problem that the other one has too is no reason. */
-    Optional<String> refusal(Loaded before, Loaded after) {
+    public Optional<String> refusal(Loaded before, Loaded after) {
         Set<String> started = before.started(catalog);
         Set<String> starting = after.started(catalog);
         Map<String, Map<String, Object>> old = before.properties();
@@ -68,8 +127,8 @@ public record UsabilityCheck(PluginCatalog catalog, ConfigFiles files, Predicate
         changed.addAll(next.keySet());
         changed.removeIf(pid -> Installer.equal(old.getOrDefault(pid, Map.of()), next.getOrDefault(pid, Map.of())));
         for (String pid : changed) {
-            String plugin = Paths.of(pid, "", catalog).map(Paths.Place::plugin).orElse(null);
-            Optional<String> problem = newProblem(before, after, pid)
+            String plugin = pluginOf(pid).orElse(null);
+            Optional<String> problem = newProblem(before, after, loaded -> allFindings(loaded, pid))
                     .filter(any -> plugin == null
                             || (started.contains(plugin) ? starting.contains(plugin) : isRunning.test(plugin)));
             if (problem.isPresent()) {
@@ -83,13 +142,18 @@ public record UsabilityCheck(PluginCatalog catalog, ConfigFiles files, Predicate
                 .findFirst();
     }
 
-    private Optional<String> newProblem(Loaded before, Loaded after, String pid) {
-        List<String> known = findings(before, pid).stream()
-                .map(finding -> withoutIndexes(finding.text()))
-                .toList();
-        return findings(after, pid).stream()
+    private static Optional<String> newProblem(Loaded before, Loaded after, Function<Loaded, List<Finding>> findings) {
+        List<String> problems = findings.apply(after).stream()
                 .filter(finding -> finding.kind() != Finding.Kind.WARNING)
                 .map(Finding::text)
+                .toList();
+        if (problems.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> known = findings.apply(before).stream()
+                .map(finding -> withoutIndexes(finding.text()))
+                .toList();
+        return problems.stream()
                 .filter(text -> !known.contains(withoutIndexes(text)))
                 .findFirst();
     }

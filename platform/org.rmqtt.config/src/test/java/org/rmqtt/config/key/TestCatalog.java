@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -66,7 +67,12 @@ public final class TestCatalog {
     /** Needs the file {@code keys}, and reads a file for each server. */
     @MoreKeys(
             checks = GuardCheck.class,
-            keys = {@MoreKeys.Key(name = "servers.#.name"), @MoreKeys.Key(name = "servers.#.ca")})
+            keys = {
+                @MoreKeys.Key(name = "servers.#.name"),
+                @MoreKeys.Key(name = "servers.#.ca"),
+                @MoreKeys.Key(name = "zones.#.name", required = true, takes = @Takes(pattern = "\\w+")),
+                @MoreKeys.Key(name = "node")
+            })
     @interface Guard {
         String keys() default "";
 
@@ -74,6 +80,13 @@ public final class TestCatalog {
     }
 
     static final class GuardCheck implements SettingsCheck {
+        @Override
+        public List<Finding> checkStart(Table settings, Map<String, Object> node) {
+            return !settings.has("node") || settings.text("node").equals(String.valueOf(node.get("node.id")))
+                    ? List.of()
+                    : List.of(Finding.invalid("node", "it is another node"));
+        }
+
         @Override
         public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
             if (settings.text("keys").isEmpty()) {

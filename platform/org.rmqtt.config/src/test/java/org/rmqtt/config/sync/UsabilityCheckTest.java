@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.TestCatalog;
+import org.rmqtt.config.load.Problem;
 
 /** A run-time change that this node could not use is refused, unless the problem existed before. */
 class UsabilityCheckTest {
@@ -51,6 +52,9 @@ class UsabilityCheckTest {
             started by hand    | by hand  | keys = 'present' | by hand  | keys = 'absent'  | rmqtt-guard: absent does not exist
             a start            | stopped  | ""               | listed   | ""               | rmqtt-guard cannot start: keys is missing
             another problem    | listed   | keys = 'absent'  | listed   | keys = 'typo'    | rmqtt-guard: typo does not exist
+            an empty name      | listed   | keys = 'present' | listed   | keys = 'present'; zones = [{name = ''}] | rmqtt-guard: zones.0.name is empty: it must be valid
+            a start with one   | stopped  | ""               | listed   | keys = 'present'; zones = [{name = ''}] | rmqtt-guard cannot start: zones.0.name is empty: it must be valid
+            another node       | listed   | keys = 'present' | listed   | keys = 'present'; node = '2' | rmqtt-guard: it is another node
             a configured start | stopped  | ""               | listed   | keys = 'present' |
             a stop             | listed   | keys = 'present' | by hand  | ""               |
             not running        | stopped  | keys = 'present' | stopped  | keys = 'absent'  |
@@ -87,6 +91,30 @@ class UsabilityCheckTest {
 
         assertThat(directory.resolve("plugins/rmqtt-guard.toml")).hasContent("keys = 'present'\n");
         assertThat(store.loaded().properties().get(GUARD)).isEqualTo(Map.of("keys", "present"));
+    }
+
+    @Test
+    void anUnusableValueIsNotSavedForAStoppedPluginEither() throws IOException {
+        ConfigStore store = start("", "# none\n");
+
+        assertThatThrownBy(() -> store.change(GUARD, Map.of("zones.0.name", "")))
+                .hasMessageStartingWith("zones.0.name is empty");
+        assertThat(directory.resolve("plugins/rmqtt-guard.toml")).hasContent("# none\n");
+    }
+
+    @Test
+    void anUnusableValueOfAnEarlierReleaseIsReportedButBlocksNeitherTheStartNorOtherChanges() throws IOException {
+        ConfigStore store = start(LISTED, "keys = 'present'\nzones.0.name = ''\n");
+
+        assertThat(store.loaded().isUsable()).isTrue();
+        assertThat(store.loaded().problems())
+                .filteredOn(Problem::isOversight)
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.text()).contains("rmqtt-guard.toml:2: zones.0.name is empty"));
+        store.change(GUARD, Map.of("zones.1.name", "b"));
+        store.change(GUARD, Map.of("zones.0.name", "a"));
+        assertThat(directory.resolve("plugins/rmqtt-guard.toml"))
+                .hasContent("keys = 'present'\n\n[[zones]]\nname = \"a\"\n\n[[zones]]\nname = \"b\"\n");
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.osgi.framework.BundleContext;
@@ -24,9 +25,9 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.osgi.service.metatype.annotations.Option;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
-import org.rmqtt.api.config.ValueType;
 import org.rmqtt.support.log.LineLayout;
 import org.slf4j.LoggerFactory;
 
@@ -39,12 +40,12 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = LogSettings.Config.class)
 public final class LogSettings implements Runnable {
-    private static final ValueType LEVEL = new ValueType.OneOf("trace", "debug", "info", "warn", "error", "off");
     private static final Settings CHECK = new Settings("org.rmqtt.log");
     private static final String NODE = "node";
 
     /** RMQTT's keys of the section {@code log}. */
     @ObjectClassDefinition(name = "RMQTT log", description = "Log output, levels and tracing. Changes apply live.")
+    @MoreKeys(checks = LogCheck.class)
     @interface Config {
         /** Where to. */
         @AttributeDefinition(
@@ -177,14 +178,8 @@ public final class LogSettings implements Runnable {
     private record Checked(String to, Level level, boolean json, int node, Map<String, Level> levels) {
         static Checked of(Config config) {
             Map<String, Level> levels = new LinkedHashMap<>();
-            for (String each : config.levels()) {
-                int equals = each.indexOf('=');
-                if (equals < 1) {
-                    throw CHECK.bad("levels", each, "it must be <logger>=<level>");
-                }
-                Object level = CHECK.read("levels", each, () -> LEVEL.convert(each.substring(equals + 1)));
-                levels.put(each.substring(0, equals).strip(), Level.toLevel(level.toString()));
-            }
+            LogCheck.levels(List.of(config.levels()))
+                    .forEach((logger, level) -> levels.put(logger, Level.toLevel(level)));
             MOVED.forEach((before, now) -> {
                 if (levels.containsKey(before)) {
                     levels.putIfAbsent(now, levels.get(before));

@@ -74,13 +74,11 @@ public final class Trace implements BrokerListener {
 
     @Modified
     synchronized void modified(LogSettings.Config config) {
-        for (String filter : config.trace__topics()) {
-            if (!Topics.isValidFilter(filter)) {
-                LOG.error(
-                        "Invalid log configuration: org.rmqtt.log: trace_topics = {} is not a valid topic filter; the previous trace settings stay active",
-                        filter);
-                return;
-            }
+        try {
+            LogCheck.requireFilters(List.of(config.trace__topics()));
+        } catch (IllegalArgumentException e) {
+            LOG.error("Invalid log configuration: {}; the previous trace settings stay active", e.getMessage());
+            return;
         }
         Wanted now = new Wanted(List.of(config.trace__clients()), List.of(config.trace__topics()));
         if (now.isEmpty() && wanted.isEmpty() || now.equals(wanted)) {

@@ -6,13 +6,16 @@ import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.tls.FileChecks;
 
 /** Checks that the settings name a usable verification key. The shipped file names none, which is no error until the plug-in starts. */
 final class JwtCheck implements SettingsCheck {
     @Override
     public List<Finding> check(Table settings) {
-        if (!settings.text("jwks").isBlank()) {
+        if (settings.text("jwks").matches("(?i)https?://.*")) {
+            return Finding.ofParser("jwks", () -> settings.read("jwks", HttpCalls::url));
+        } else if (!settings.text("jwks").isBlank()) {
             return List.of();
         }
         if (settings.text("encrypt").equals("public-key")) {

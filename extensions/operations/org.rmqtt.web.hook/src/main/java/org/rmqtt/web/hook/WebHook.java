@@ -44,6 +44,7 @@ public final class WebHook implements PluginFigures {
                     + "effect immediately. Rules are the properties rule.<event>.<number>.action, .urls and "
                     + ".topics.")
     @MoreKeys(
+            checks = HookCheck.class,
             families = {
                 @MoreKeys.Key(name = RULE + "action"),
                 // a list without tables is a key of its own

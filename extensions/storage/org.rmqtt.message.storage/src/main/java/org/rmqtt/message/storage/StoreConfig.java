@@ -3,6 +3,7 @@ package org.rmqtt.message.storage;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.RedisCheck;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-message-storage.toml}. */
@@ -10,6 +11,7 @@ import org.rmqtt.api.config.Takes;
         name = "RMQTT message storage",
         description = "Stores messages for clients that subscribe after they were published.")
 @MoreKeys(
+        checks = RedisCheck.class,
         withoutEffect = {
             @MoreKeys.NoEffect(names = "storage.ram.encode", why = "messages are stored without encoding"),
             @MoreKeys.NoEffect(names = "cleanup_count", why = "messages are removed individually when they expire")

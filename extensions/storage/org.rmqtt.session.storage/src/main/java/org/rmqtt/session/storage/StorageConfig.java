@@ -3,6 +3,7 @@ package org.rmqtt.session.storage;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.RedisCheck;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-session-storage.toml}. */
@@ -10,6 +11,7 @@ import org.rmqtt.api.config.Takes;
         name = "RMQTT session storage",
         description = "Persists sessions, retained messages and delayed messages across restarts.")
 @MoreKeys(
+        checks = RedisCheck.class,
         withoutEffect =
                 @MoreKeys.NoEffect(
                         names = "storage.sled.cache_capacity",
