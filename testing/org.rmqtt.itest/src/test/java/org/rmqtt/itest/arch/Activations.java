@@ -164,13 +164,7 @@ final class Activations {
     }
 
     private void bridges(String name) {
-        String component = Stream.of(
-                        name.replaceFirst("rmqtt-bridge-(\\w+)-(\\w+)", "$2 $1").split(" "))
-                .map(word -> word.replaceFirst("^rmqtt-|store$|db$", ""))
-                .map(word -> Character.toUpperCase(word.charAt(0)) + word.substring(1))
-                .reduce("", String::concat);
-        Object plugin = BRIDGE_PLUGINS.computeIfAbsent(
-                type.getPackageName().substring("org.rmqtt.".length()) + "." + component, Activations::create);
+        Object plugin = BRIDGE_PLUGINS.computeIfAbsent(bridgeComponent(name), Activations::create);
         for (Object bridge : (List<?>) call(plugin, "enabledBridges", properties)) {
             Object meters = create("bridge.Meters", name);
             Object site = create(
@@ -179,6 +173,18 @@ final class Activations {
             call(plugin, "isShared", bridge);
             call(plugin, "link", site);
         }
+    }
+
+    private static String bridgeComponent(String name) {
+        String system = name.substring(name.lastIndexOf('-') + 1);
+        String capitalized = Character.toUpperCase(system.charAt(0)) + system.substring(1);
+        String direction = name.contains("-ingress-") ? "Ingress" : "Egress";
+        return switch (system) {
+            case "republish" -> "republish.Republish";
+            case "influxdb" -> "bridge.http.InfluxEgress";
+            case "reductstore" -> "bridge.reductstore.ReductEgress";
+            default -> "bridge." + system + "." + capitalized + direction;
+        };
     }
 
     private static <T> T inert(Class<T> service) {
