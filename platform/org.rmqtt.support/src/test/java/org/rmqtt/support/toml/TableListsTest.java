@@ -60,8 +60,21 @@ class TableListsTest {
         assertThat(file.values()).containsEntry("q.1.name", "b");
 
         assertThat(file.with("q.1.max", 2).text())
-                .isEqualTo("# top\nlimit = 1\n# end\n\n[[q]]\nname = 'a'  # first\n# why\nmax = 0x10\n"
-                        + "\n[[q]]\nname = 'b'\nmax = 2\n");
+                .isEqualTo(
+                        """
+                        # top
+                        limit = 1
+                        # end
+
+                        [[q]]
+                        name = 'a'  # first
+                        # why
+                        max = 0x10
+
+                        [[q]]
+                        name = 'b'
+                        max = 2
+                        """);
         assertThat(file.with("limit", 2).text()).isEqualTo(file.text().replace("limit = 1", "limit = 2"));
     }
 
