@@ -196,6 +196,9 @@ public interface BrokerRuntime {
     /** Where a message of a client would go, as far as plug-ins can tell from its topic. Nothing is published. */
     CompletionStage<Destination> destination(ClientInfo client, String topic);
 
+    /** The errors and slow calls of plug-ins on this node, and its event loops that are stuck. */
+    PluginMonitor pluginMonitor();
+
     /** Where a plug-in reports the clients that it slows down. */
     default ThrottleReporter throttleReporter() {
         return ThrottleReporter.NONE;

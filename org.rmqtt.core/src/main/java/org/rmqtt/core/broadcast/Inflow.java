@@ -154,10 +154,13 @@ final class Inflow {
     static void toGroup(OwnNode host, LoopDelivery delivery, Message message, int mark, Ticket ticket) {
         delivery.openInbox();
         delivery.persistence().begin(message, ticket::add, ticket::settle);
-        if (!delivery.shared().take(message, filter -> PeerLink.mark(filter.text()) == mark, ticket)) {
-            host.counters().add(Counter.NOT_SUBSCRIBED.of(message.origin().kind()));
+        try {
+            if (!delivery.shared().take(message, filter -> PeerLink.mark(filter.text()) == mark, ticket)) {
+                host.counters().add(Counter.NOT_SUBSCRIBED.of(message.origin().kind()));
+            }
+        } finally {
+            delivery.persistence().end();
         }
-        delivery.persistence().end();
     }
 
     private void forward(Message message, Ticket ticket) {

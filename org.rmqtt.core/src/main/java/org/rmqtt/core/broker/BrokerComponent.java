@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -37,6 +40,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.EventsHolder;
 import org.rmqtt.core.plugin.HooksHolder;
+import org.rmqtt.core.plugin.LoopWatchdog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +98,15 @@ public final class BrokerComponent {
                 change = "start")
         String io() default "auto";
 
+        /** The deadline of asynchronous hooks. */
+        @AttributeDefinition(
+                name = "Hook timeout",
+                description =
+                        "How long the broker waits for an asynchronous result of a plug-in. A timeout counts as an"
+                                + " error of the plug-in, so authentication and authorization fail closed.")
+        @Takes(value = Takes.Form.DURATION, from = "1s", to = "1d")
+        String hook__timeout() default "30s";
+
         /** Whether overload slows new connections. */
         @AttributeDefinition(
                 name = "Slow down connections when busy",
@@ -135,6 +148,7 @@ public final class BrokerComponent {
     private final Broker broker;
     private final IndexRebuilder rebuilder;
     private final BusyCheck busy;
+    private final ExecutorService watchdog;
     private final List<Object> startKeys;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
@@ -155,6 +169,9 @@ public final class BrokerComponent {
             Counters.Page counters = broker.counters().page(loop);
             return counters.get(Counter.PUBLISHED_CUSTOM) + counters.get(Counter.ACKED_CUSTOM);
         });
+        broker.hooks().monitor().findBundlesWith(BrokerComponent::bundleOf);
+        broker.hooks().monitor().setTimeout(ConfigValues.parseDuration(config.hook__timeout()));
+        watchdog = new LoopWatchdog(broker.hooks().monitor(), loops.turnEnds(), ProcessLoad::cpuNanos).start();
         NodeRuntime runtime = new NodeRuntime(broker);
         offer(context, StateMachine.class, broker.cluster().stateMachine());
         offer(context, Broadcast.class, broker.broadcast());
@@ -177,6 +194,11 @@ public final class BrokerComponent {
         registrations.add(context.registerService(type, service, new Hashtable<>()));
     }
 
+    private static String bundleOf(Class<?> type) {
+        Bundle bundle = FrameworkUtil.getBundle(type);
+        return bundle == null || bundle.getSymbolicName() == null ? type.getName() : bundle.getSymbolicName();
+    }
+
     private static List<Object> startKeys(Config config) {
         return List.of(config.id(), config.loops(), config.io());
     }
@@ -190,12 +212,13 @@ public final class BrokerComponent {
                 config.busy_handshaking());
     }
 
-    /** Applies the keys of {@code node.busy}; the others are read at start only. */
+    /** Applies {@code node.hook_timeout} and the keys of {@code node.busy}; the others are read at start only. */
     @Modified
     void modified(Map<String, Object> properties) {
         try {
             Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
             busy.configure(thresholds(config));
+            broker.hooks().monitor().setTimeout(ConfigValues.parseDuration(config.hook__timeout()));
             if (!startKeys(config).equals(startKeys)) {
                 LOG.warn("Changes to org.rmqtt.node take effect after the node is restarted");
             }
@@ -209,6 +232,7 @@ public final class BrokerComponent {
         registrations.forEach(ServiceRegistration::unregister);
         rebuilder.close();
         broker.close();
+        watchdog.shutdown();
         loops.close();
         LOG.info("Node {} stopped", broker.services().node().id());
     }

@@ -30,13 +30,13 @@ public final class MessageStoreComponent {
     synchronized void setStore(MessageStore store, ServiceReference<MessageStore> reference) {
         current = store;
         String name = reference.getBundle().getSymbolicName();
-        broker.backlog().use(store, failure -> broker.hooks().failed(name, failure));
+        broker.backlog().use(broker.hooks().monitor().guard(name, MessageStore.class, store));
     }
 
     synchronized void unsetStore(MessageStore store) {
         if (current == store) {
             current = null;
-            broker.backlog().use(null, failure -> {});
+            broker.backlog().use(null);
         }
     }
 }

@@ -18,6 +18,7 @@ import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.broker.Destination;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.broker.HistogramView;
+import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.broker.StreamView;
 import org.rmqtt.api.broker.TenantView;
@@ -48,6 +49,7 @@ import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.feed.GuardedReader;
 import org.rmqtt.core.peer.Streams;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.retain.RetainedScan;
@@ -149,7 +151,11 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader) {
-        return broker.feeds().feed(settings, reader);
+        return broker.feeds()
+                .feed(
+                        settings,
+                        new GuardedReader<>(
+                                broker.hooks().monitor().guard("the reader of feed " + settings.name(), reader)));
     }
 
     @Override
@@ -369,6 +375,11 @@ final class NodeRuntime implements BrokerRuntime {
                     return new Destination(rewritten, DirectTopics.is(routed) ? DirectTopics.client(routed) : null);
                 },
                 broker.systemLoop()::execute);
+    }
+
+    @Override
+    public PluginMonitor pluginMonitor() {
+        return broker.hooks().monitor();
     }
 
     @Override

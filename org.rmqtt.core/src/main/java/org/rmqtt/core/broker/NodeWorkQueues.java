@@ -14,6 +14,8 @@ import org.rmqtt.api.lease.QueueConsumer;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.feed.GuardedReader;
+import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.session.GroupConsumer;
 import org.rmqtt.state.InnerIds;
@@ -22,7 +24,11 @@ import org.rmqtt.state.InnerIds;
 record NodeWorkQueues(Broker broker) implements WorkQueues {
     @Override
     public WorkQueue open(WorkQueue.Settings settings, Consumer<List<WorkQueue.Lease>> reader) {
-        return broker.feeds().workQueue(settings, reader);
+        return broker.feeds()
+                .workQueue(
+                        settings,
+                        new GuardedReader<>(
+                                broker.hooks().monitor().guard("the reader of queue " + settings.name(), reader)));
     }
 
     /** The client ids of the stored queues. A queue has several while nodes join or leave. */
@@ -58,7 +64,9 @@ record NodeWorkQueues(Broker broker) implements WorkQueues {
 
     @Override
     public Mailbox mailbox(String name, Consumer<Mailbox.Mail> receiver) {
-        return broker.feeds().mailbox(name, broker.systemContext(), receiver);
+        Guarded<Consumer<Mailbox.Mail>> guarded =
+                broker.hooks().monitor().guard("the receiver of mailbox " + name, receiver);
+        return broker.feeds().mailbox(name, broker.systemContext(), mail -> guarded.run(each -> each.accept(mail)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.rmqtt.core.broker;
 
 import java.io.IOException;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.connection.ConnectionGate;
@@ -11,14 +12,17 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.ProcessLoad;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.plugin.EventsHolder;
 import org.rmqtt.core.plugin.HooksHolder;
+import org.rmqtt.core.plugin.LoopWatchdog;
 
 /** The core without the framework, for a program that has the broker as a library. */
 public final class PlainBroker implements AutoCloseable {
     private final NettyLoops loops;
     private final Broker broker;
+    private final ExecutorService watchdog;
     private Journal journal;
 
     /** A node that takes no clients before {@link #begin}. */
@@ -26,6 +30,7 @@ public final class PlainBroker implements AutoCloseable {
         loops = new NettyLoops(loopCount, "nio");
         broker = new Broker(SystemEnvironment.INSTANCE, 1, loops, indexes);
         broker.keptRetained().setWanted(true);
+        watchdog = new LoopWatchdog(broker.hooks().monitor(), loops.turnEnds(), ProcessLoad::cpuNanos).start();
     }
 
     /**
@@ -89,6 +94,7 @@ public final class PlainBroker implements AutoCloseable {
             broker.journal().leave(journal);
         }
         broker.close();
+        watchdog.shutdown();
         loops.close();
     }
 }

@@ -5,8 +5,8 @@ import java.util.Collections;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.core.delivery.SharedPicker;
+import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.plugin.Hooks;
-import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.routing.SharedGroup;
 
 /** Asks the shared subscription strategies of plug-ins, and picks nobody if all abstain. Any thread. */
@@ -17,16 +17,14 @@ record PluginStrategies(Hooks hooks) implements SharedPicker {
         if (members.length == 0) {
             return null;
         }
-        for (Ranked.Named<SharedSubscriptionStrategy> each :
-                hooks.sharedStrategies().all()) {
-            try {
-                int index = each.service()
-                        .select(message, members[0].filter(), Collections.unmodifiableList(Arrays.asList(members)));
-                if (index != SharedSubscriptionStrategy.ABSTAIN) {
-                    return members[index];
-                }
-            } catch (RuntimeException | LinkageError e) {
-                hooks.failed(each.name(), e);
+        for (Guarded<SharedSubscriptionStrategy> each : hooks.sharedStrategies().all()) {
+            SharedGroup.Member picked = each.callOrNull(strategy -> {
+                int index = strategy.select(
+                        message, members[0].filter(), Collections.unmodifiableList(Arrays.asList(members)));
+                return index == SharedSubscriptionStrategy.ABSTAIN ? null : members[index];
+            });
+            if (picked != null) {
+                return picked;
             }
         }
         return null;

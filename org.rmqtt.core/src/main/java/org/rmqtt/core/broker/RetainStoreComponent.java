@@ -9,12 +9,17 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.rmqtt.api.store.RetainStore;
+import org.rmqtt.core.plugin.GuardedRetainStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives the role of keeping retained messages to the best store that is there; the messages themselves stay in the core. */
 @Component(
         service = {},
         immediate = true)
 public final class RetainStoreComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(RetainStoreComponent.class);
+
     private final Broker broker;
     private RetainStore current;
 
@@ -42,7 +47,10 @@ public final class RetainStoreComponent {
     }
 
     private void load(RetainStore store, String name) {
-        broker.retained().use(store, failure -> broker.hooks().failed(name, failure));
+        broker.retained()
+                .use(
+                        new GuardedRetainStore(broker.hooks().monitor().guard(name, RetainStore.class, store)),
+                        failure -> LOG.error("Failed to copy the retained messages to the store of {}", name, failure));
         synchronized (this) {
             if (current == store) {
                 broker.keptRetained().setReplaced(true);

@@ -1,7 +1,6 @@
 package org.rmqtt.core.client;
 
 import java.util.Arrays;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,18 +12,22 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
-import org.rmqtt.core.plugin.Ranked;
 
 /** Asks the authenticators one after the other. Confined to the connection's loop. */
 final class AuthenticationChain {
     private static final AuthDecision NOBODY_KNOWS =
             new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "no authenticator recognizes these credentials");
 
+    private static final Optional<AuthDecision.Deny> UNAVAILABLE =
+            Optional.of((AuthDecision.Deny) AuthDecision.UNAVAILABLE);
+
     private final Hooks hooks;
     private final ClientInfo client;
     private final int version;
-    private final Ranked.Named<Authenticator>[] authenticators;
+    private final Guarded<Authenticator>[] authenticators;
     private int next;
     private Outcome otherwise;
 
@@ -47,9 +50,11 @@ final class AuthenticationChain {
     /** The client id that the authenticators give a client; empty if one of them refuses it. */
     static Optional<String> clientId(Hooks hooks, ClientInfo client, boolean isAssigned) {
         Optional<String> id = Optional.of(client.clientId());
-        for (Ranked.Named<Authenticator> each : hooks.authenticators().all()) {
-            id = id.flatMap(before -> hooks.ask(
-                    each, asked -> asked.clientId(client.withClientId(before), isAssigned), Optional.<String>empty()));
+        for (Guarded<Authenticator> each : hooks.authenticators().all()) {
+            id = id.flatMap(before -> each.call(
+                    asked -> asked.clientId(client.withClientId(before), isAssigned)
+                            .map(HookResults::clientId),
+                    Optional.<String>empty()));
         }
         return id.filter(given -> !given.isEmpty());
     }
@@ -59,15 +64,11 @@ final class AuthenticationChain {
         if (client.connection().isInner()) {
             return null;
         }
-        for (Ranked.Named<Gatekeeper> each : hooks.gatekeepers().all()) {
-            try {
-                Optional<AuthDecision.Deny> deny = each.service().bars(client);
-                if (deny.isPresent()) {
-                    return Refusal.of(deny.get());
-                }
-            } catch (RuntimeException | LinkageError e) {
-                hooks.failed(each.name(), e);
-                return Refusal.of((AuthDecision.Deny) AuthDecision.UNAVAILABLE);
+        for (Guarded<Gatekeeper> each : hooks.gatekeepers().all()) {
+            Optional<AuthDecision.Deny> deny =
+                    each.call(gatekeeper -> gatekeeper.bars(client).map(HookResults::decision), UNAVAILABLE);
+            if (deny.isPresent()) {
+                return Refusal.of(deny.get());
             }
         }
         return null;
@@ -88,15 +89,21 @@ final class AuthenticationChain {
             then.accept(nobodyKnows());
             return;
         }
-        Ranked.Named<Authenticator> asked = authenticators[next++];
-        CompletionStage<AuthDecision> stage = ask(asked.service(), password);
+        Guarded<Authenticator> asked = authenticators[next++];
+        CompletionStage<AuthDecision> stage = asked.call(
+                authenticator -> ask(authenticator, password),
+                CompletableFuture.completedFuture(AuthDecision.UNAVAILABLE));
         if (stage instanceof PendingResult<?> result) {
             caller.awaits(result);
         }
         PluginAnswers.orNow(
                 loop,
-                stage,
+                asked.await(stage, asked.deadline(), HookResults::decision, AuthDecision.UNAVAILABLE),
                 decision -> {
+                    if (PendingResult.wasDropped(stage)) {
+                        caller.onDropped();
+                        return;
+                    }
                     Outcome outcome = take(decision, asked.name());
                     if (outcome != null) {
                         then.accept(outcome);
@@ -105,48 +112,32 @@ final class AuthenticationChain {
                     } else {
                         new AuthenticationChain(hooks, client).authenticate(password, loop, caller, then);
                     }
-                },
-                failure -> {
-                    if (PendingResult.wasDropped(stage)) {
-                        caller.onDropped();
-                        return;
-                    }
-                    hooks.failed(asked.name(), failure);
-                    then.accept(take(AuthDecision.UNAVAILABLE, asked.name()));
                 });
     }
 
     private CompletionStage<AuthDecision> ask(Authenticator authenticator, byte[] password) {
-        try {
-            return isAsked(authenticator)
-                    ? authenticator.authenticate(client, password)
-                    : CompletableFuture.completedFuture(AuthDecision.UNKNOWN);
-        } catch (RuntimeException | LinkageError e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return isAsked(authenticator)
+                ? authenticator.authenticate(client, password)
+                : CompletableFuture.completedFuture(AuthDecision.UNKNOWN);
     }
 
-    /** Asks about a connected client. It stays what it is if who has let it in is not there, or if somebody fails. */
+    /** Asks about a connected client. It stays what it is if who has let it in is not there. One that fails changes nothing. */
     Outcome review(String letInBy) {
         Outcome same = new Outcome(new AuthDecision.Allow(client.superuser(), client.grant()), letInBy, version);
         if (letInBy != null
                 && Arrays.stream(authenticators).noneMatch(each -> each.name().equals(letInBy))) {
             return same;
         }
-        for (Ranked.Named<Authenticator> each : authenticators) {
-            try {
-                Outcome outcome = isAsked(each.service())
-                        ? take(
-                                Objects.requireNonNull(each.service()
-                                        .review(client, each.name().equals(letInBy))),
-                                each.name())
-                        : null;
-                if (outcome != null) {
-                    return outcome;
-                }
-            } catch (RuntimeException | LinkageError e) {
-                hooks.failed(each.name(), e);
-                return same;
+        for (Guarded<Authenticator> each : authenticators) {
+            boolean letIn = each.name().equals(letInBy);
+            AuthDecision decision = each.call(
+                    authenticator -> isAsked(authenticator)
+                            ? HookResults.decision(authenticator.review(client, letIn))
+                            : AuthDecision.UNKNOWN,
+                    letIn ? same.decision() : AuthDecision.UNKNOWN);
+            Outcome outcome = take(decision, each.name());
+            if (outcome != null) {
+                return outcome;
             }
         }
         return nobodyKnows();

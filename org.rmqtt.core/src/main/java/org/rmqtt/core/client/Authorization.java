@@ -21,6 +21,8 @@ import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.api.throttle.ThrottleReporter;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
 
@@ -30,6 +32,8 @@ import org.rmqtt.core.plugin.Ranked;
  */
 final class Authorization {
     private static final Verdict CLIENT_LEFT = new Verdict.Unavailable("the client closed the connection", false);
+    private static final Verdict FAILED = new Verdict.Unavailable(null, false);
+    private static final Optional<Predicate<String>> NOTHING_READABLE = Optional.of(topic -> false);
 
     private final Hooks hooks;
     private final Ranked<Authorizer> authorizers;
@@ -113,15 +117,10 @@ final class Authorization {
         if (!client.grant().rules().isEmpty()) {
             return Authorizer.Stance.DECIDES;
         }
-        for (Ranked.Named<Authorizer> each : hooks.authorizers().all()) {
-            try {
-                Authorizer.Stance stance = question.apply(each.service());
-                if (stance != Authorizer.Stance.ABSTAINS) {
-                    return stance;
-                }
-            } catch (RuntimeException | LinkageError e) {
-                hooks.failed(each.name(), e);
-                return Authorizer.Stance.DECIDES;
+        for (Guarded<Authorizer> each : hooks.authorizers().all()) {
+            Authorizer.Stance stance = each.call(question, Authorizer.Stance.DECIDES);
+            if (stance != Authorizer.Stance.ABSTAINS) {
+                return stance;
             }
         }
         return Authorizer.Stance.ALLOWS;
@@ -129,9 +128,9 @@ final class Authorization {
 
     /** See {@link Authorizer#acceptsFilter}. */
     boolean acceptsFilter(String filter, boolean isUnsubscribe) {
-        for (Ranked.Named<Authorizer> each : authorizers.all()) {
+        for (Guarded<Authorizer> each : authorizers.all()) {
             if (!client.superuser()
-                    && !hooks.ask(each, authorizer -> authorizer.acceptsFilter(client, filter, isUnsubscribe), false)) {
+                    && !each.call(authorizer -> authorizer.acceptsFilter(client, filter, isUnsubscribe), false)) {
                 return false;
             }
         }
@@ -141,7 +140,7 @@ final class Authorization {
     /** See {@link Authorizer#discardsDeniedWill}. */
     boolean discardsDeniedWill() {
         return Arrays.stream(authorizers.all())
-                .anyMatch(each -> hooks.ask(each, authorizer -> authorizer.discardsDeniedWill(client), false));
+                .anyMatch(each -> each.call(authorizer -> authorizer.discardsDeniedWill(client), false));
     }
 
     /** Which topics the client may receive; null for all. */
@@ -150,8 +149,8 @@ final class Authorization {
         if (client.superuser()) {
             return null;
         }
-        for (Ranked.Named<Authorizer> each : authorizers.all()) {
-            Predicate<String> one = readable(hooks, each, client);
+        for (Guarded<Authorizer> each : authorizers.all()) {
+            Predicate<String> one = readable(each, client);
             all = one == null ? all : all == null ? one : all.and(one);
         }
         return all == null || tenant == null ? all : onMountedTopics(tenant, all);
@@ -169,24 +168,12 @@ final class Authorization {
         return tenant == null ? filter : Objects.requireNonNullElse(tenant.local(filter), filter);
     }
 
-    private static Predicate<String> readable(Hooks hooks, Ranked.Named<Authorizer> authorizer, ClientInfo client) {
-        Predicate<String> test;
-        try {
-            test = authorizer.service().readable(client);
-        } catch (RuntimeException | LinkageError e) {
-            hooks.failed(authorizer.name(), e);
-            return topic -> false;
-        }
-        return test == null
-                ? null
-                : topic -> {
-                    try {
-                        return test.test(topic);
-                    } catch (RuntimeException | LinkageError e) {
-                        hooks.failed(authorizer.name(), e);
-                        return false;
-                    }
-                };
+    private static Predicate<String> readable(Guarded<Authorizer> authorizer, ClientInfo client) {
+        Guarded<Predicate<String>> guarded = authorizer
+                .call(plugin -> Optional.ofNullable(plugin.readable(client)), NOTHING_READABLE)
+                .map(authorizer::with)
+                .orElse(null);
+        return guarded == null ? null : topic -> guarded.call(test -> test.test(topic), false);
     }
 
     /** Another number whenever what has been said may not hold any more; never 0. */
@@ -288,12 +275,15 @@ final class Authorization {
         private final Request request;
         private final Consumer<Permission> onLater;
         private final int askedAt = stamp();
-        private final Ranked.Named<Authorizer>[] all = authorizers.all();
+        private final Guarded<Authorizer>[] all = authorizers.all();
         private String topic;
         private boolean isOfReceiver;
         private int next;
         private long holdsMillis = Verdict.UNTIL_CHANGE;
         private boolean hasWaited;
+
+        /** For the authorizer that was asked last, however many stages it returns. */
+        private long deadline;
 
         Question(Request request, Consumer<Permission> onLater) {
             this.request = request;
@@ -311,19 +301,15 @@ final class Authorization {
             if (next == all.length) {
                 return decided(Permission.UNDISPUTED);
             }
-            Verdict verdict;
-            try {
-                verdict = Objects.requireNonNull(
-                        all[next++].service().authorize(client, request.action, topic, request.qos, request.retain));
-            } catch (RuntimeException | LinkageError e) {
-                verdict = failed(e);
+            Guarded<Authorizer> asked = all[next++];
+            Verdict verdict = asked.call(
+                    authorizer -> HookResults.verdict(
+                            authorizer.authorize(client, request.action, topic, request.qos, request.retain)),
+                    FAILED);
+            if (verdict instanceof Verdict.Later) {
+                deadline = asked.deadline();
             }
             return take(verdict);
-        }
-
-        private Verdict failed(Throwable failure) {
-            hooks.failed(all[next - 1].name(), failure);
-            return new Verdict.Unavailable(null, false);
         }
 
         private Permission take(Verdict verdict) {
@@ -337,15 +323,14 @@ final class Authorization {
                 return Permission.of(false, unavailable.reason(), unavailable.disconnect(), false);
             }
             hasWaited = true;
-            CompletionStage<? extends Verdict> stage = ((Verdict.Later) verdict).stage();
+            CompletionStage<Verdict> stage = ((Verdict.Later) verdict).stage();
             if (stage instanceof PendingResult<?> result) {
                 track(result);
             }
             PluginAnswers.on(
                     loop,
-                    stage,
-                    value -> answered(stage, value),
-                    failure -> answered(stage, PendingResult.wasDropped(stage) ? CLIENT_LEFT : failed(failure)));
+                    all[next - 1].await(stage, deadline, HookResults::verdict, FAILED),
+                    value -> answered(stage, PendingResult.wasDropped(stage) ? CLIENT_LEFT : value));
             return null;
         }
 

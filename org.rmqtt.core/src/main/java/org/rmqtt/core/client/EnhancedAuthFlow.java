@@ -1,5 +1,8 @@
 package org.rmqtt.core.client;
 
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -8,16 +11,21 @@ import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.EnhancedAuthenticator;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 
 /** Enhanced authentication and re-authentication, MQTT 5.0 section 4.12. Confined to the connection's loop. */
 final class EnhancedAuthFlow {
+    private static final EnhancedAuthenticator.Step FAILED =
+            new EnhancedAuthenticator.Step(ReasonCode.SERVER_UNAVAILABLE, null);
+
     private final ClientConnection client;
     private final Connection connection;
     private final ClientInfo info;
     private final String method;
     private Runnable onAllowed;
     private Consumer<Refusal> onRefused;
-    private EnhancedAuthenticator.Exchange exchange;
+    private Guarded<EnhancedAuthenticator.Exchange> exchange;
     private byte[] finalData;
     private boolean isConnected;
 
@@ -56,7 +64,7 @@ final class EnhancedAuthFlow {
     }
 
     void begin(byte[] data) {
-        EnhancedAuthenticator authenticator =
+        Guarded<EnhancedAuthenticator> authenticator =
                 client.context().services().hooks().enhanced(method);
         if (authenticator == null) {
             refuse(
@@ -64,11 +72,11 @@ final class EnhancedAuthFlow {
                     "the authentication method " + method + " is no longer available");
             return;
         }
-        try {
-            exchange = authenticator.begin(info);
+        exchange = authenticator.callOrNull(plugin -> authenticator.with(Objects.requireNonNull(plugin.begin(info))));
+        if (exchange == null) {
+            onStep(FAILED);
+        } else {
             ask(data);
-        } catch (RuntimeException | LinkageError e) {
-            failed(e);
         }
     }
 
@@ -118,7 +126,10 @@ final class EnhancedAuthFlow {
     }
 
     private void ask(byte[] data) {
-        PluginAnswers.on(connection.loop(), exchange.next(data), this::onStep, this::failed);
+        CompletionStage<EnhancedAuthenticator.Step> stage =
+                exchange.call(plugin -> plugin.next(data), CompletableFuture.completedFuture(FAILED));
+        PluginAnswers.on(
+                connection.loop(), exchange.await(stage, exchange.deadline(), HookResults::step, FAILED), this::onStep);
     }
 
     private void onStep(EnhancedAuthenticator.Step step) {
@@ -128,6 +139,8 @@ final class EnhancedAuthFlow {
         if (step.outcome() == ReasonCode.CONTINUE_AUTHENTICATION) {
             connection.send(new Auth(ReasonCode.CONTINUE_AUTHENTICATION, properties(step.data())));
             resume();
+        } else if (step == FAILED) {
+            refuse(step.outcome(), "authentication is not available");
         } else if (step.outcome().isError()) {
             refuse(step.outcome(), "the authentication method refused the client");
         } else {
@@ -147,10 +160,5 @@ final class EnhancedAuthFlow {
     private void refuse(ReasonCode reason, String detail) {
         exchange = null;
         onRefused.accept(new Refusal(reason, detail));
-    }
-
-    private void failed(Throwable failure) {
-        client.context().services().hooks().failed("the authentication method " + method, failure);
-        refuse(ReasonCode.SERVER_UNAVAILABLE, "authentication is not available");
     }
 }

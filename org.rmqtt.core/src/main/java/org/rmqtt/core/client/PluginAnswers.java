@@ -9,34 +9,30 @@ import org.rmqtt.api.connection.SessionLoop;
 final class PluginAnswers {
     private PluginAnswers() {}
 
-    /** Calls back on the loop, in a task of its own. A stage that is null counts as failed. */
+    /** Calls back on the loop, in a task of its own. */
     static <T> void on(
             SessionLoop loop, CompletionStage<T> stage, Consumer<? super T> onValue, Consumer<Throwable> onFailure) {
-        if (stage == null) {
-            loop.execute(() -> onFailure.accept(
-                    new NullPointerException("the plug-in returned null instead of a CompletionStage")));
-            return;
-        }
         stage.whenComplete((value, failure) -> loop.execute(() -> {
             if (failure != null) {
                 onFailure.accept(failure);
-            } else if (value == null) {
-                onFailure.accept(new NullPointerException("the plug-in completed its stage with null"));
             } else {
                 onValue.accept(value);
             }
         }));
     }
 
-    /** As {@link #on}, but at once if the answer is there; on the loop. */
-    static <T> void orNow(
-            SessionLoop loop, CompletionStage<T> stage, Consumer<? super T> onValue, Consumer<Throwable> onFailure) {
-        CompletableFuture<T> future = stage instanceof CompletableFuture ? stage.toCompletableFuture() : null;
-        T value = future != null && future.isDone() && !future.isCompletedExceptionally() ? future.getNow(null) : null;
+    /** The same for the result of {@link org.rmqtt.core.plugin.Guarded#await}, which never fails. */
+    static <T> void on(SessionLoop loop, CompletableFuture<T> result, Consumer<? super T> then) {
+        result.thenAccept(value -> loop.execute(() -> then.accept(value)));
+    }
+
+    /** The same, but at once if the result is there; on the loop. */
+    static <T> void orNow(SessionLoop loop, CompletableFuture<T> result, Consumer<? super T> then) {
+        T value = result.getNow(null);
         if (value == null) {
-            on(loop, stage, onValue, onFailure);
+            on(loop, result, then);
         } else {
-            onValue.accept(value);
+            then.accept(value);
         }
     }
 }

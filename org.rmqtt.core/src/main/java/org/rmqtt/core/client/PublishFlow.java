@@ -22,8 +22,9 @@ import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.inbox.ReceivedPublishes;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
-import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.LoopContext;
@@ -199,7 +200,7 @@ final class PublishFlow {
         intercept(incoming, context.services().hooks().publishInterceptors().all(), 0);
     }
 
-    private void intercept(Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int from) {
+    private void intercept(Incoming incoming, Guarded<PublishInterceptor>[] interceptors, int from) {
         Incoming current = incoming;
         for (int i = from; i < interceptors.length; i++) {
             Interception answer = checked(current.message(), ask(interceptors[i], current.message()));
@@ -209,20 +210,17 @@ final class PublishFlow {
                 refuse(current, refusal);
                 return;
             } else if (answer instanceof Interception.Later later) {
-                waitFor(later, current, interceptors, i);
+                waitFor(later, current, interceptors, i, interceptors[i].deadline());
                 return;
             }
         }
         authorize(current);
     }
 
-    private Interception ask(Ranked.Named<PublishInterceptor> interceptor, Message message) {
-        try {
-            return Objects.requireNonNull(interceptor.service().onPublish(authorization.client(), message));
-        } catch (RuntimeException | LinkageError e) {
-            context.services().hooks().failed(interceptor.name(), e);
-            return Interception.PROCEED;
-        }
+    private Interception ask(Guarded<PublishInterceptor> interceptor, Message message) {
+        return interceptor.call(
+                plugin -> HookResults.interception(plugin.onPublish(authorization.client(), message)),
+                Interception.PROCEED);
     }
 
     /** Rules do not apply to the messages of plug-ins, so a rewritten topic must not take one of them into another tenant. */
@@ -242,17 +240,24 @@ final class PublishFlow {
     }
 
     private void waitFor(
-            Interception.Later later, Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int asked) {
+            Interception.Later later,
+            Incoming incoming,
+            Guarded<PublishInterceptor>[] interceptors,
+            int asked,
+            long deadline) {
         client.hold(Hold.ANSWER);
         PluginAnswers.on(
-                context.loop(), later.stage(), answer -> settle(answer, incoming, interceptors, asked), failure -> {
-                    context.services().hooks().failed(interceptors[asked].name(), failure);
-                    settle(Interception.PROCEED, incoming, interceptors, asked);
-                });
+                context.loop(),
+                interceptors[asked].await(later.stage(), deadline, HookResults::interception, Interception.PROCEED),
+                answer -> settle(answer, incoming, interceptors, asked, deadline));
     }
 
     private void settle(
-            Interception given, Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int asked) {
+            Interception given,
+            Incoming incoming,
+            Guarded<PublishInterceptor>[] interceptors,
+            int asked,
+            long deadline) {
         client.release(Hold.ANSWER);
         Interception answer = checked(incoming.message(), given);
         if (answer instanceof Interception.Refuse refusal) {
@@ -260,7 +265,7 @@ final class PublishFlow {
         } else if (answer instanceof Interception.Replace replacement) {
             intercept(incoming.with(replacement.message()), interceptors, asked + 1);
         } else if (answer instanceof Interception.Later again) {
-            waitFor(again, incoming, interceptors, asked);
+            waitFor(again, incoming, interceptors, asked, deadline);
         } else {
             intercept(incoming, interceptors, asked + 1);
         }

@@ -23,8 +23,9 @@ import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
-import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
@@ -100,8 +101,10 @@ final class SubscribeFlow {
             return;
         }
         List<Subscribe.Entry> entries = new ArrayList<>();
-        for (Ranked.Named<AutoSubscriber> each : hooks.autoSubscribers().all()) {
-            entries.addAll(hooks.ask(each, subscriber -> subscriber.subscriptions(authorization.client()), List.of()));
+        for (Guarded<AutoSubscriber> each : hooks.autoSubscribers().all()) {
+            entries.addAll(each.call(
+                    subscriber -> HookResults.subscriptions(subscriber.subscriptions(authorization.client())),
+                    List.of()));
         }
         if (!entries.isEmpty()) {
             context.counters().add(Counter.SUBSCRIBE);
@@ -184,7 +187,7 @@ final class SubscribeFlow {
         Hooks hooks = context.services().hooks();
         return !asked.equals(filter)
                 && Arrays.stream(hooks.filterInterceptors().all())
-                        .anyMatch(each -> hooks.ask(each, FilterInterceptor::restoresTopics, false))
+                        .anyMatch(each -> each.call(FilterInterceptor::restoresTopics, false))
                 && (asked.indexOf('+') == asked.lastIndexOf('+')
                         || rewrite(numbered(asked)).equals(numbered(filter)));
     }

@@ -9,24 +9,20 @@ import java.util.function.Consumer;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 
 /** Whoever keeps messages for clients that subscribe later; mostly nobody. Its faults harm nobody else. Any thread. */
 public final class Backlog {
     private static final long PATIENCE_SECONDS = 5;
 
-    private record Keeper(MessageStore store, Consumer<Throwable> onFailure) {}
+    private volatile Guarded<MessageStore> keeper;
 
-    private volatile Keeper keeper;
-    private final Environment env;
-
-    Backlog(Environment env) {
-        this.env = env;
-    }
+    Backlog() {}
 
     /** Tells somebody from now on, or nobody if the store is null. */
-    public void use(MessageStore store, Consumer<Throwable> onFailure) {
-        keeper = store == null ? null : new Keeper(store, onFailure);
+    public void use(Guarded<MessageStore> store) {
+        keeper = store;
     }
 
     /** Whether anybody keeps messages. */
@@ -36,18 +32,14 @@ public final class Backlog {
 
     /** How many messages are kept; -1 if nobody keeps any. */
     public long count() {
-        Keeper current = keeper;
-        return current == null ? -1 : current.store().count();
+        Guarded<MessageStore> current = keeper;
+        return current == null ? -1 : current.call(MessageStore::count, 0L);
     }
 
     private void tell(Consumer<MessageStore> news) {
-        Keeper current = keeper;
+        Guarded<MessageStore> current = keeper;
         if (current != null) {
-            try {
-                news.accept(current.store());
-            } catch (RuntimeException | LinkageError e) {
-                current.onFailure().accept(e);
-            }
+            current.run(news);
         }
     }
 
@@ -77,22 +69,13 @@ public final class Backlog {
 
     /** What a client is to get that has subscribed; nothing if nobody says so in time. */
     public CompletionStage<List<Message>> subscribed(MessageStore.Subscribed subscription) {
-        Keeper current = keeper;
+        Guarded<MessageStore> current = keeper;
         if (current == null) {
             return CompletableFuture.completedFuture(List.of());
         }
-        CompletionStage<List<Message>> answer;
-        try {
-            answer = current.store().subscribed(subscription);
-        } catch (RuntimeException | LinkageError e) {
-            answer = CompletableFuture.failedFuture(e);
-        }
-        CompletableFuture<List<Message>> found = answer.exceptionally(failure -> {
-                    current.onFailure().accept(failure);
-                    return List.of();
-                })
-                .toCompletableFuture()
-                .copy();
-        return env.withTimeout(found, List.of(), TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+        CompletionStage<List<Message>> answer =
+                current.call(store -> store.subscribed(subscription), CompletableFuture.completedFuture(List.of()));
+        long deadline = current.deadline(TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
+        return current.await(answer, deadline, HookResults::allStored, List.of());
     }
 }

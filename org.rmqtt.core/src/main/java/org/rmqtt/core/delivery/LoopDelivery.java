@@ -191,6 +191,23 @@ public final class LoopDelivery {
         openInbox();
         shared.takePicked();
         RouteLookup found = begin(message);
+        long routedAt = found.index();
+        Match matched = found.match();
+        boolean any;
+        try {
+            any = dispatch(message, found, isRepeat);
+        } finally {
+            shared.follow(List.of());
+            persistence.end();
+        }
+        if (backlog.isOn() && !isRepeat && !DirectTopics.is(message.topic())) {
+            backlog.routed(message, RoutingTable.moment(matched.version, routedAt), SharedDelivery.filtersOf(matched));
+        }
+        return Routed.Outcome.of(any, openTicket(), shared.takePicked());
+    }
+
+    /** Returns whether anybody subscribes to the message. */
+    private boolean dispatch(Message message, RouteLookup found, boolean isRepeat) {
         long lookedAt = found.stamp();
         long routedAt = found.index();
         Match matched = found.match();
@@ -218,16 +235,11 @@ public final class LoopDelivery {
                 work += (long) routes.groups().length * (Steps.PACKET + Steps.ofDelivery(message));
             }
         }
-        shared.follow(List.of());
         if (mayBeKept && haveMoved(lookedAt)) {
             // a session may have gone between the look and the delivery: it is looked for once more
             persistence.track(message);
         }
-        persistence.end();
-        if (backlog.isOn() && !isRepeat && !DirectTopics.is(message.topic())) {
-            backlog.routed(message, RoutingTable.moment(matched.version, routedAt), SharedDelivery.filtersOf(matched));
-        }
-        return Routed.Outcome.of(any, openTicket(), shared.takePicked());
+        return any;
     }
 
     /** A lane counts items, however many subscribers each has. So the publisher of a fan-out gets two rounds of work in flight. */
@@ -304,12 +316,14 @@ public final class LoopDelivery {
     public long deliver(Message message, long routedAt, Runnable more, Runnable done) {
         openInbox();
         persistence.begin(message, more, done);
-        RouteLookup found = lookup.look(message.topic());
-        long wanted = found.loops();
-
-        deliverLocally(message, found.match(), wanted, routedAt);
-        persistence.end();
-        return others(wanted);
+        try {
+            RouteLookup found = lookup.look(message.topic());
+            long wanted = found.loops();
+            deliverLocally(message, found.match(), wanted, routedAt);
+            return others(wanted);
+        } finally {
+            persistence.end();
+        }
     }
 
     /**
@@ -540,16 +554,19 @@ public final class LoopDelivery {
 
     void accept(Message message, Object destination, long routedAt, PendingMessage kept) {
         persistence.begin(message, kept);
-        if (destination instanceof Match matched) {
-            deliver(message, matched, routedAt, null);
-        } else if (destination instanceof LargeFanOut large) {
-            deliver(message, large.match(), routedAt, large);
-        } else if (destination instanceof LocalSubscription subscription) {
-            subscription.client().deliverShared(message, subscription, subscription.share());
-        } else {
-            ((Runnable) destination).run();
+        try {
+            if (destination instanceof Match matched) {
+                deliver(message, matched, routedAt, null);
+            } else if (destination instanceof LargeFanOut large) {
+                deliver(message, large.match(), routedAt, large);
+            } else if (destination instanceof LocalSubscription subscription) {
+                subscription.client().deliverShared(message, subscription, subscription.share());
+            } else {
+                ((Runnable) destination).run();
+            }
+        } finally {
+            persistence.end();
         }
-        persistence.end();
     }
 
     /** {@code large} is null if all sessions get the message at once. */
@@ -560,22 +577,25 @@ public final class LoopDelivery {
         boolean sameTable = RoutingTable.isOf(table, matched.version);
         RoutingTable by = sameTable ? table : null;
         turn++;
-        if (matched.routes.length == 1 && large == null) {
-            matched.routes[0].local().deliverOn(own, turn, message, frames, by, routedAt);
-        } else {
-            for (FilterRoutes routes : matched.routes) {
-                routes.local().gatherOn(own, turn, message, gathered, by, routedAt);
-            }
-            if (large == null) {
-                for (int i = 0; i < gathered.size(); i++) {
-                    gathered.get(i).deliverMerged(message, frames);
-                }
+        try {
+            if (matched.routes.length == 1 && large == null) {
+                matched.routes[0].local().deliverOn(own, turn, message, frames, by, routedAt);
             } else {
-                FanOutJob.start(this, large, message, List.copyOf(gathered));
+                for (FilterRoutes routes : matched.routes) {
+                    routes.local().gatherOn(own, turn, message, gathered, by, routedAt);
+                }
+                if (large == null) {
+                    for (int i = 0; i < gathered.size(); i++) {
+                        gathered.get(i).deliverMerged(message, frames);
+                    }
+                } else {
+                    FanOutJob.start(this, large, message, List.copyOf(gathered));
+                }
             }
+        } finally {
             gathered.clear();
+            frames.close();
         }
-        frames.close();
 
         if (message.retain()) {
             order.delivered(message);

@@ -21,7 +21,7 @@ public final class NodeDelivery implements SharedPicker {
     public NodeDelivery(Environment env, List<SessionLoop> loops, Routing routing, MemoryBudget budget) {
         journal = new NodeJournal(env);
         routing.setStorage(journal::clusterCapacity);
-        backlog = new Backlog(env);
+        backlog = new Backlog();
         picker = new SharedStrategy(env, SharedStrategy.Kind.ROUND_ROBIN, SharedStrategy.STICKY_CACHE_DEFAULT);
         all = new LoopDelivery[loops.size()];
         for (SessionLoop loop : loops) {

@@ -135,12 +135,27 @@ final class Outbox {
             long addedSteps) {
         void open() {
             box.opened(addedSteps);
-            for (int i = 0; i < size; i++) {
-                box.target.accept(messages[i], destinations[i], indexes[i], kept == null ? null : kept[i]);
+            try {
+                deliverFrom(0);
+            } finally {
+                box.underWay.addAndGet(-size);
+                box.bytesUnderWay.addAndGet(-bytes);
+                box.target.memory().handover().add(-bytes);
             }
-            box.underWay.addAndGet(-size);
-            box.bytesUnderWay.addAndGet(-bytes);
-            box.target.memory().handover().add(-bytes);
+        }
+
+        /** An exception from one message does not lose those behind it. */
+        private void deliverFrom(int first) {
+            int i = first;
+            try {
+                for (; i < size; i++) {
+                    box.target.accept(messages[i], destinations[i], indexes[i], kept == null ? null : kept[i]);
+                }
+            } finally {
+                if (i + 1 < size) {
+                    deliverFrom(i + 1);
+                }
+            }
         }
     }
 }

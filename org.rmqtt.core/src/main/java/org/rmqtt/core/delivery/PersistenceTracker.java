@@ -81,13 +81,16 @@ public final class PersistenceTracker {
         Runnable outerLess = oneLess;
         kept = null;
         begin(message, more, done);
-        deliver.run();
-        end();
-        current = outer;
-        kept = outerKept;
-        local = outerLocal;
-        oneMore = outerMore;
-        oneLess = outerLess;
+        try {
+            deliver.run();
+        } finally {
+            end();
+            current = outer;
+            kept = outerKept;
+            local = outerLocal;
+            oneMore = outerMore;
+            oneLess = outerLess;
+        }
     }
 
     /** Delivers a message of a publisher of this loop to one client, that has come to this node, and nobody else. */
@@ -96,9 +99,12 @@ public final class PersistenceTracker {
         Ticket outerWaiting = waiting;
         only = item;
         waiting = ticket;
-        aside(message, null, null, deliver);
-        only = outerOnly;
-        waiting = outerWaiting;
+        try {
+            aside(message, null, null, deliver);
+        } finally {
+            only = outerOnly;
+            waiting = outerWaiting;
+        }
     }
 
     /** Continues a delivery with what {@link #forLoop} has returned for it, possibly while another message is being routed. */

@@ -37,9 +37,13 @@ import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.session.FeedQueue;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.BrokerState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The connection to one queue of a feed: makes batches of what the session sends, and PUBACKs of acknowledgements. */
 class FeedConnection extends InnerConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(FeedConnection.class);
+
     private static final int BATCH = 256;
     private static final long WINDOW_BYTES = 8L << 20;
     private static final Duration LEAST_EXPIRY = Duration.ofDays(1);
@@ -338,8 +342,10 @@ class FeedConnection extends InnerConnection {
     void read(Runnable call) {
         try {
             call.run();
-        } catch (RuntimeException | LinkageError e) {
-            session().context().services().hooks().failed("the reader of " + settings.name(), e);
+        } catch (RuntimeException e) {
+            if (!(e instanceof GuardedReader.ReaderFailedException)) {
+                LOG.error("Failed to read feed {}", settings.name(), e);
+            }
             // all that it has not acknowledged comes again, in order
             say(new Disconnect(ReasonCode.SUCCESS));
         }

@@ -30,12 +30,15 @@ import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.InnerIds;
 import org.rmqtt.wire.MailProto;
 import org.rmqtt.wire.codec.WireMessages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A clean session that exists while the node is a member of a cluster. Mail is a direct message to such a session, with a topic that no client
  * can publish to. Confined to one loop, except for the methods of the interface.
  */
 final class NodeMailbox implements Mailbox {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeMailbox.class);
     private static final long CHECK_MILLIS = 250;
 
     private final LoopContext context;
@@ -156,8 +159,8 @@ final class NodeMailbox implements Mailbox {
                 receiver.accept(
                         new Mail(message.origin().nodeId(), proto.getHeader().toByteArray(), messages));
             }
-        } catch (InvalidProtocolBufferException | RuntimeException | LinkageError e) {
-            context.services().hooks().failed("the mailbox of " + name, e);
+        } catch (InvalidProtocolBufferException | RuntimeException e) {
+            LOG.error("Failed to decode a message for mailbox {}", name, e);
         }
     }
 

@@ -3,6 +3,7 @@ package org.rmqtt.core.loop;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
@@ -14,6 +15,7 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
 import org.rmqtt.api.connection.SessionLoop;
@@ -70,6 +72,13 @@ public final class NettyLoops implements SessionLoops, AutoCloseable {
             GatheringIoHandler handler = handlers.get(loop.index());
             loop.execute(() -> handler.count(() -> received.applyAsLong(loop.index())));
         }
+    }
+
+    /** For each loop, an executor that runs a task at the end of the current turn, however many tasks are queued. */
+    public List<Executor> turnEnds() {
+        return loops.stream()
+                .<Executor>map(loop -> loop.unwrap(SingleThreadEventLoop.class)::executeAfterEventLoopIteration)
+                .toList();
     }
 
     /** How many tasks wait for loops of this kind; any thread. */

@@ -3,6 +3,8 @@ package org.rmqtt.core.loop;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +22,12 @@ public final class ProcessLoad {
                         .orElse(Duration.ZERO)
                         .toNanos()
                 / Runtime.getRuntime().availableProcessors();
+    }
+
+    /** The CPU time of a thread; 0 if the JVM does not measure it. */
+    public static long cpuNanos(Thread thread) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        return threads.isThreadCpuTimeSupported() ? Math.max(0, threads.getThreadCpuTime(thread.getId())) : 0;
     }
 
     /** The load average of the last minute; 0 on systems other than Linux. */

@@ -141,8 +141,11 @@ final class ItemIntake {
             lanes.delivery().openInbox();
             PersistenceTracker persistence = lanes.delivery().persistence();
             persistence.begin(message, more, done);
-            lanes.delivery().after(client.loop(), message, () -> client.deliverShared(message, chosen, share));
-            persistence.end();
+            try {
+                lanes.delivery().after(client.loop(), message, () -> client.deliverShared(message, chosen, share));
+            } finally {
+                persistence.end();
+            }
             return 1L << client.loop().index() & ~(1L << lanes.loop().index());
         }
         if (pick.getHops() < MAX_HOPS) {

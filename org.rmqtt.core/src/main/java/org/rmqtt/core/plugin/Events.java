@@ -2,7 +2,6 @@ package org.rmqtt.core.plugin;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.core.env.Environment;
@@ -10,18 +9,16 @@ import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counters;
 
 /**
- * Hands events to the listeners, each through a bounded queue of its own, on threads of its own. Whoever emits asks {@link
+ * Hands events to the listeners, each through a bounded queue and on a thread of its own. Whoever emits asks {@link
  * #wants} first, so that an event nobody wants costs one volatile read. Any thread.
  */
 public final class Events implements AutoCloseable {
     static final int QUEUE_MAX_EVENTS_DEFAULT = 10_000;
 
-    private static final int THREADS = 2;
-
+    private final Environment env;
     private final Counters counters;
     private final Hooks hooks;
     private final MemoryBudget budget;
-    private final ExecutorService executor;
     private final List<ListenerQueue> queues = new ArrayList<>();
     private volatile ListenerQueue[] current = {};
     private volatile long wanted;
@@ -31,7 +28,7 @@ public final class Events implements AutoCloseable {
         this.budget = budget;
         this.counters = counters;
         this.hooks = hooks;
-        this.executor = env.newExecutor("rmqtt-events", THREADS);
+        this.env = env;
     }
 
     /** Whether any listener wants events of this type. */
@@ -51,11 +48,10 @@ public final class Events implements AutoCloseable {
     synchronized void add(Object key, String name, BrokerListener listener, long types, int maxEvents) {
         queues.add(new ListenerQueue(
                 key,
-                name,
-                listener,
+                hooks.monitor().guard(name, BrokerListener.class, listener),
                 types,
                 maxEvents,
-                new ListenerQueue.Surroundings(executor, counters, hooks, budget)));
+                new ListenerQueue.Surroundings(env.newExecutor("rmqtt-events", 1), counters, budget)));
         publish();
     }
 
@@ -85,8 +81,8 @@ public final class Events implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        executor.shutdown();
+    public synchronized void close() {
+        queues.forEach(ListenerQueue::shutDown);
     }
 
     /** Tells a listener of all events, where there is no framework. */

@@ -158,7 +158,7 @@ public final class HookRegistrar {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addEnhancedAuthenticator(ServiceReference<EnhancedAuthenticator> reference, EnhancedAuthenticator service) {
         if (reference.getProperty(EnhancedAuthenticator.METHOD) instanceof String method) {
-            hooks.putEnhanced(method, service);
+            hooks.putEnhanced(method, reference.getBundle().getSymbolicName(), service);
         }
     }
 
@@ -245,8 +245,7 @@ public final class HookRegistrar {
 
     /** The stand-in has no timeout: without it, the clients of all tenants would meet in the topics outside the tenants. */
     void removeTenantResolver(ServiceReference<TenantResolver> reference, TenantResolver service) {
-        if (hooks.ask(
-                new Ranked.Named<>(service.getClass().getName(), service), TenantResolver::assignsTenants, true)) {
+        if (hooks.monitor().call(TenantResolver.class, service, TenantResolver::assignsTenants, true)) {
             hooks.tenantResolvers().standIn(reference, over -> new TenantStandIn(service));
         } else {
             hooks.tenantResolvers().remove(reference);

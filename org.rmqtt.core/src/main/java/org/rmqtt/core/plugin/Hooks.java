@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.mqtt.Message;
@@ -29,38 +28,47 @@ import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.api.tenant.TenantQuota;
 import org.rmqtt.api.tenant.TenantResolver;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.topic.DirectTopics;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** What plug-ins have hung into the broker. Reading costs one volatile read; any thread. */
 public final class Hooks {
-    private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
-
-    private final Environment env;
-    private final Counters counters;
-    private final Ranked<Authenticator> authenticators = new Ranked<>();
-    private final Ranked<Authorizer> authorizers = new Ranked<>();
-    private final Ranked<Gatekeeper> gatekeepers = new Ranked<>();
-    private final Ranked<PublishInterceptor> publishInterceptors = new Ranked<>();
-    private final Ranked<FilterInterceptor> filterInterceptors = new Ranked<>();
-    private final Ranked<Addressing> addressings = new Ranked<>();
-    private final Ranked<AutoSubscriber> autoSubscribers = new Ranked<>();
-    private final Ranked<DeliveryInterceptor> deliveryInterceptors = new Ranked<>();
-    private final Ranked<ClientLimiter> limiters = new Ranked<>();
-    private final Ranked<SharedSubscriptionStrategy> sharedStrategies = new Ranked<>();
-    private final Ranked<TenantResolver> tenantResolvers = new Ranked<>();
-    private final Map<String, EnhancedAuthenticator> methods = new ConcurrentHashMap<>();
-    private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
-
+    private final HookMonitor monitor;
+    private final Ranked<Authenticator> authenticators;
+    private final Ranked<Authorizer> authorizers;
+    private final Ranked<Gatekeeper> gatekeepers;
+    private final Ranked<PublishInterceptor> publishInterceptors;
+    private final Ranked<FilterInterceptor> filterInterceptors;
+    private final Ranked<Addressing> addressings;
+    private final Ranked<AutoSubscriber> autoSubscribers;
+    private final Ranked<DeliveryInterceptor> deliveryInterceptors;
+    private final Ranked<ClientLimiter> limiters;
+    private final Ranked<SharedSubscriptionStrategy> sharedStrategies;
+    private final Ranked<TenantResolver> tenantResolvers;
+    private final Map<String, Method> methods = new ConcurrentHashMap<>();
     private volatile Runnable onAccessChanged = () -> {};
+
+    private record Method(EnhancedAuthenticator service, Guarded<EnhancedAuthenticator> guarded) {}
 
     /** No hooks yet. */
     public Hooks(Environment env, Counters counters) {
-        this.env = env;
-        this.counters = counters;
+        monitor = new HookMonitor(env, counters);
+        authenticators = new Ranked<>(monitor, Authenticator.class);
+        authorizers = new Ranked<>(monitor, Authorizer.class);
+        gatekeepers = new Ranked<>(monitor, Gatekeeper.class);
+        publishInterceptors = new Ranked<>(monitor, PublishInterceptor.class);
+        filterInterceptors = new Ranked<>(monitor, FilterInterceptor.class);
+        addressings = new Ranked<>(monitor, Addressing.class);
+        autoSubscribers = new Ranked<>(monitor, AutoSubscriber.class);
+        deliveryInterceptors = new Ranked<>(monitor, DeliveryInterceptor.class);
+        limiters = new Ranked<>(monitor, ClientLimiter.class);
+        sharedStrategies = new Ranked<>(monitor, SharedSubscriptionStrategy.class);
+        tenantResolvers = new Ranked<>(monitor, TenantResolver.class);
+    }
+
+    /** Guards all calls of plug-ins. */
+    public HookMonitor monitor() {
+        return monitor;
     }
 
     /** The authenticators. */
@@ -142,21 +150,10 @@ public final class Hooks {
         return tenantResolvers;
     }
 
-    /** What a plug-in answers; something else if it throws or has no answer. */
-    public <T, R> R ask(Ranked.Named<T> plugin, Function<T, R> question, R otherwise) {
-        try {
-            R answer = question.apply(plugin.service());
-            return answer == null ? otherwise : answer;
-        } catch (RuntimeException | LinkageError e) {
-            failed(plugin.name(), e);
-            return otherwise;
-        }
-    }
-
     /** Whether any interceptor wants to see the messages of a topic. */
     public boolean intercepts(String topic) {
-        for (Ranked.Named<PublishInterceptor> each : publishInterceptors.all()) {
-            if (ask(each, interceptor -> interceptor.concerns(topic), true)) {
+        for (Guarded<PublishInterceptor> each : publishInterceptors.all()) {
+            if (each.call(interceptor -> interceptor.concerns(topic), true)) {
                 return true;
             }
         }
@@ -166,27 +163,19 @@ public final class Hooks {
     /** See {@link PublishInterceptor#topicOf}. */
     public String topicOf(ClientInfo client, String topic) {
         String current = topic;
-        for (Ranked.Named<PublishInterceptor> each : publishInterceptors.all()) {
+        for (Guarded<PublishInterceptor> each : publishInterceptors.all()) {
             String before = current;
-            current = ask(each, interceptor -> renamed(before, interceptor.topicOf(client, before)), before);
+            current = each.call(interceptor -> HookResults.topic(before, interceptor.topicOf(client, before)), before);
         }
         return current;
-    }
-
-    /** Checks a topic that an interceptor has supplied. The broker's internal topics contain a wildcard, so none of them passes. */
-    private static String renamed(String before, String after) {
-        if (after != null && !after.equals(before) && !Topics.isValidName(after)) {
-            throw new IllegalArgumentException("the replacement message has an invalid topic name");
-        }
-        return after;
     }
 
     /** See {@link FilterInterceptor#rewrite}. */
     public String rewriteFilter(ClientInfo client, String filter) {
         String current = filter;
-        for (Ranked.Named<FilterInterceptor> each : filterInterceptors.all()) {
+        for (Guarded<FilterInterceptor> each : filterInterceptors.all()) {
             String before = current;
-            current = ask(each, interceptor -> interceptor.rewrite(client, before), before);
+            current = each.call(interceptor -> HookResults.filter(interceptor.rewrite(client, before)), before);
         }
         return current;
     }
@@ -194,16 +183,16 @@ public final class Hooks {
     /** A message as the delivery interceptors leave it; null if one withholds it or fails. */
     public Message interceptDelivery(ClientInfo receiver, Message message) {
         Message current = message;
-        for (Ranked.Named<DeliveryInterceptor> each : deliveryInterceptors.all()) {
-            try {
-                Message next = each.service().onDeliver(receiver, current).orElse(null);
-                if (next == null) {
-                    return null;
+        for (Guarded<DeliveryInterceptor> each : deliveryInterceptors.all()) {
+            Message before = current;
+            current = each.callOrNull(interceptor -> {
+                Message next = interceptor.onDeliver(receiver, before).orElse(null);
+                if (next != null) {
+                    HookResults.topic(before.topic(), next.topic());
                 }
-                renamed(current.topic(), next.topic());
-                current = next;
-            } catch (RuntimeException | LinkageError e) {
-                failed(each.name(), e);
+                return next;
+            });
+            if (current == null) {
                 return null;
             }
         }
@@ -213,8 +202,8 @@ public final class Hooks {
     /** The limits that the limiters set for a client; null if one of them fails. */
     public ClientLimits limitsOf(ClientInfo client) {
         ClientLimits all = ClientLimits.NONE;
-        for (Ranked.Named<ClientLimiter> each : limiters.all()) {
-            ClientLimits own = ask(each, limiter -> Objects.requireNonNull(limiter.limits(client)), null);
+        for (Guarded<ClientLimiter> each : limiters.all()) {
+            ClientLimits own = each.callOrNull(limiter -> Objects.requireNonNull(limiter.limits(client)));
             if (own == null) {
                 return null;
             }
@@ -228,9 +217,10 @@ public final class Hooks {
         if (client.connection().isInner()) {
             return TenantDecision.NONE;
         }
-        for (Ranked.Named<TenantResolver> each : tenantResolvers.all()) {
-            TenantDecision decision =
-                    ask(each, resolver -> resolver.resolve(client, isAuthenticated), TenantDecision.UNAVAILABLE);
+        for (Guarded<TenantResolver> each : tenantResolvers.all()) {
+            TenantDecision decision = each.call(
+                    resolver -> HookResults.tenant(resolver.resolve(client, isAuthenticated)),
+                    TenantDecision.UNAVAILABLE);
             if (!(decision instanceof TenantDecision.None)) {
                 return decision;
             }
@@ -240,8 +230,8 @@ public final class Hooks {
 
     /** See {@link TenantResolver#quotaOf}. */
     public Optional<TenantQuota> quotaOf(Tenant tenant) {
-        for (Ranked.Named<TenantResolver> each : tenantResolvers.all()) {
-            Optional<TenantQuota> quota = ask(each, resolver -> resolver.quotaOf(tenant), Optional.empty());
+        for (Guarded<TenantResolver> each : tenantResolvers.all()) {
+            Optional<TenantQuota> quota = each.call(resolver -> resolver.quotaOf(tenant), Optional.empty());
             if (quota.isPresent()) {
                 return quota;
             }
@@ -251,8 +241,8 @@ public final class Hooks {
 
     /** The receiver that a topic names; null for an ordinary topic. */
     public Addressing.Address addressOf(String topic) {
-        for (Ranked.Named<Addressing> each : addressings.all()) {
-            Addressing.Address to = ask(each, addressing -> addressing.of(topic), null);
+        for (Guarded<Addressing> each : addressings.all()) {
+            Addressing.Address to = each.callOrNull(addressing -> HookResults.address(addressing.of(topic)));
             if (to != null) {
                 return to;
             }
@@ -282,47 +272,30 @@ public final class Hooks {
 
     /** Hangs an object in as each kind of hook that it is, where there is no framework; whether it is any. */
     public boolean append(Object plugin) {
-        return append(plugin, Gatekeeper.class, gatekeepers)
-                | append(plugin, Authenticator.class, authenticators)
-                | append(plugin, Authorizer.class, authorizers)
-                | append(plugin, PublishInterceptor.class, publishInterceptors)
-                | append(plugin, FilterInterceptor.class, filterInterceptors)
-                | append(plugin, Addressing.class, addressings)
-                | append(plugin, AutoSubscriber.class, autoSubscribers)
-                | append(plugin, DeliveryInterceptor.class, deliveryInterceptors)
-                | append(plugin, ClientLimiter.class, limiters)
-                | append(plugin, SharedSubscriptionStrategy.class, sharedStrategies)
-                | append(plugin, TenantResolver.class, tenantResolvers);
-    }
-
-    private static <T> boolean append(Object plugin, Class<T> kind, Ranked<T> services) {
-        if (kind.isInstance(plugin)) {
-            services.append(kind.cast(plugin));
-        }
-        return kind.isInstance(plugin);
+        return gatekeepers.append(plugin)
+                | authenticators.append(plugin)
+                | authorizers.append(plugin)
+                | publishInterceptors.append(plugin)
+                | filterInterceptors.append(plugin)
+                | addressings.append(plugin)
+                | autoSubscribers.append(plugin)
+                | deliveryInterceptors.append(plugin)
+                | limiters.append(plugin)
+                | sharedStrategies.append(plugin)
+                | tenantResolvers.append(plugin);
     }
 
     /** The enhanced authenticator of a method, or null. */
-    public EnhancedAuthenticator enhanced(String method) {
-        return methods.get(method);
+    public Guarded<EnhancedAuthenticator> enhanced(String method) {
+        Method known = methods.get(method);
+        return known == null ? null : known.guarded();
     }
 
-    void putEnhanced(String method, EnhancedAuthenticator authenticator) {
-        methods.put(method, authenticator);
+    void putEnhanced(String method, String bundle, EnhancedAuthenticator service) {
+        methods.put(method, new Method(service, monitor.guard(bundle, EnhancedAuthenticator.class, service)));
     }
 
-    void removeEnhanced(String method, EnhancedAuthenticator authenticator) {
-        methods.remove(method, authenticator);
-    }
-
-    /** A plug-in has thrown: it is counted, and logged at most once in ten seconds for each plug-in. */
-    public void failed(String plugin, Throwable failure) {
-        counters.add(Counter.PLUGIN_FAILURE);
-        long now = env.nanoTime();
-        Long last = lastLogged.get(plugin);
-        if (last == null || now - last > 10_000_000_000L) {
-            lastLogged.put(plugin, now);
-            LOG.error("Plug-in {} failed and was skipped for this call", plugin, failure);
-        }
+    void removeEnhanced(String method, EnhancedAuthenticator service) {
+        methods.computeIfPresent(method, (name, known) -> known.service() == service ? null : known);
     }
 }

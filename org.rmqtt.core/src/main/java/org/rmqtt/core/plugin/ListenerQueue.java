@@ -1,7 +1,7 @@
 package org.rmqtt.core.plugin;
 
 import java.util.ArrayDeque;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.core.memory.Holder;
@@ -17,8 +17,7 @@ final class ListenerQueue {
     private static final int LARGE = 1024;
 
     private final Object key;
-    private final String name;
-    private final BrokerListener listener;
+    private final Guarded<BrokerListener> listener;
     private volatile long types;
     private volatile int maxEvents;
     private final Surroundings surroundings;
@@ -26,12 +25,10 @@ final class ListenerQueue {
     private boolean running;
     private boolean closed;
 
-    record Surroundings(Executor executor, Counters counters, Hooks hooks, MemoryBudget budget) {}
+    record Surroundings(ExecutorService executor, Counters counters, MemoryBudget budget) {}
 
-    ListenerQueue(
-            Object key, String name, BrokerListener listener, long types, int maxEvents, Surroundings surroundings) {
+    ListenerQueue(Object key, Guarded<BrokerListener> listener, long types, int maxEvents, Surroundings surroundings) {
         this.key = key;
-        this.name = name;
         this.listener = listener;
         this.types = types;
         this.maxEvents = maxEvents;
@@ -96,11 +93,7 @@ final class ListenerQueue {
                 }
             }
             weigh(-weight(event));
-            try {
-                listener.onEvent(event);
-            } catch (RuntimeException | LinkageError e) {
-                surroundings.hooks().failed(name, e);
-            }
+            listener.run(plugin -> plugin.onEvent(event));
         }
         surroundings.executor().execute(this::run);
     }
@@ -111,5 +104,11 @@ final class ListenerQueue {
             waiting.forEach(event -> weigh(-weight(event)));
             waiting.clear();
         }
+        shutDown();
+    }
+
+    /** Ends the thread after its current turn. */
+    void shutDown() {
+        surroundings.executor().shutdown();
     }
 }

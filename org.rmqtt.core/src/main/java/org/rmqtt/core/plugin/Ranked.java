@@ -16,24 +16,23 @@ import org.osgi.framework.ServiceReference;
  * @param <T> the kind of service
  */
 public final class Ranked<T> {
+    private final HookMonitor monitor;
+    private final Class<T> type;
     private final List<Entry<T>> entries = new ArrayList<>();
-    private volatile Named<T>[] current = newArray(0);
+    private volatile Guarded<T>[] current = newArray(0);
 
     private volatile int version;
 
     /** A service; or, with {@code over}, what stands in for one until that is complete. */
-    private record Entry<T>(ServiceReference<T> reference, Named<T> service, CompletableFuture<Void> over) {}
+    private record Entry<T>(ServiceReference<T> reference, Guarded<T> service, CompletableFuture<Void> over) {}
 
-    /**
-     * A service with a name for log lines.
-     *
-     * @param name the bundle that offers it
-     * @param service the service
-     */
-    public record Named<T>(String name, T service) {}
+    Ranked(HookMonitor monitor, Class<T> type) {
+        this.monitor = monitor;
+        this.type = type;
+    }
 
     /** The services of now; not to be changed. */
-    public Named<T>[] all() {
+    public Guarded<T>[] all() {
         return current;
     }
 
@@ -49,17 +48,21 @@ public final class Ranked<T> {
 
     synchronized void add(ServiceReference<T> reference, T service) {
         String name = reference.getBundle().getSymbolicName();
-        entries.add(new Entry<>(reference, new Named<>(name, service), null));
+        entries.add(new Entry<>(reference, monitor.guard(name, type, service), null));
         if (!dismiss(name)) {
             changed();
         }
     }
 
-    /** Adds a service behind the others, where there is no framework that ranks them. */
-    synchronized void append(T service) {
-        entries.add(new Entry<>(null, new Named<>(service.getClass().getName(), service), null));
+    /** Adds an object behind the others, where there is no framework that ranks them; false if it is not of this kind. */
+    synchronized boolean append(Object plugin) {
+        if (!type.isInstance(plugin)) {
+            return false;
+        }
+        entries.add(new Entry<>(null, monitor.guard(plugin.getClass().getName(), type, type.cast(plugin)), null));
         publish();
         version++;
+        return true;
     }
 
     synchronized void remove(ServiceReference<T> reference) {
@@ -70,7 +73,7 @@ public final class Ranked<T> {
     synchronized void standIn(ServiceReference<T> reference, Function<CompletionStage<Void>, T> maker) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         entries.replaceAll(entry -> reference.equals(entry.reference())
-                ? new Entry<>(reference, new Named<>(entry.service().name(), maker.apply(over)), over)
+                ? new Entry<>(reference, entry.service().with(maker.apply(over)), over)
                 : entry);
         publish();
     }
@@ -106,7 +109,7 @@ public final class Ranked<T> {
     }
 
     private void publish() {
-        Named<T>[] array = newArray(entries.size());
+        Guarded<T>[] array = newArray(entries.size());
         for (int i = 0; i < array.length; i++) {
             array[i] = entries.get(i).service();
         }
@@ -114,7 +117,7 @@ public final class Ranked<T> {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
-    private static <T> Named<T>[] newArray(int size) {
-        return (Named<T>[]) new Named[size];
+    private static <T> Guarded<T>[] newArray(int size) {
+        return (Guarded<T>[]) new Guarded[size];
     }
 }

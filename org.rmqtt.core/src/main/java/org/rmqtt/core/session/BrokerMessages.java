@@ -12,7 +12,8 @@ import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.plugin.Ranked;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 
 /** The steps that a PUBLISH goes through, for messages that come without one: wills, and those of operators and {@code $SYS}. */
 public final class BrokerMessages {
@@ -51,7 +52,7 @@ public final class BrokerMessages {
     private record Chain(
             LoopContext context,
             ClientInfo client,
-            Ranked.Named<PublishInterceptor>[] interceptors,
+            Guarded<PublishInterceptor>[] interceptors,
             Consumer<Message> accepted,
             Consumer<String> rejected) {
         void ask(int index, Message message) {
@@ -59,31 +60,25 @@ public final class BrokerMessages {
                 accepted.accept(message);
                 return;
             }
-            Interception answer = context.services()
-                    .hooks()
-                    .ask(
-                            interceptors[index],
-                            each -> each.concerns(message.topic())
-                                    ? each.onPublish(client, message)
-                                    : Interception.PROCEED,
-                            Interception.PROCEED);
-            settle(index, message, answer);
+            Interception answer = interceptors[index].call(
+                    each -> each.concerns(message.topic())
+                            ? HookResults.interception(each.onPublish(client, message))
+                            : Interception.PROCEED,
+                    Interception.PROCEED);
+            settle(index, message, answer, interceptors[index].deadline());
         }
 
-        private void settle(int index, Message message, Interception answer) {
+        private void settle(int index, Message message, Interception answer, long deadline) {
             if (answer instanceof Interception.Refuse refusal) {
                 context.counters().add(Counter.DROPPED_REFUSED);
                 rejected.accept(Objects.requireNonNullElse(
                         refusal.reasonString(), refusal.reason().text()));
             } else if (answer instanceof Interception.Replace replacement) {
                 ask(index + 1, replacement.message().withTopic(message.topic()).withNumber(message.number()));
-            } else if (answer instanceof Interception.Later later && later.stage() != null) {
-                later.stage().whenComplete((value, failure) -> context.loop().execute(() -> {
-                    if (failure != null) {
-                        context.services().hooks().failed(interceptors[index].name(), failure);
-                    }
-                    settle(index, message, value);
-                }));
+            } else if (answer instanceof Interception.Later later) {
+                interceptors[index]
+                        .await(later.stage(), deadline, HookResults::interception, Interception.PROCEED)
+                        .thenAccept(value -> context.loop().execute(() -> settle(index, message, value, deadline)));
             } else {
                 ask(index + 1, message);
             }

@@ -8,6 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.rmqtt.api.lease.QueueConsumer;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.plugin.GuardedDelivery;
+import org.rmqtt.core.plugin.HookMonitor;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.SharedGroup;
 
@@ -38,7 +40,10 @@ public record GroupConsumer(Session session, SessionConnection connection, Local
     }
 
     @Override
-    public void send(List<? extends Delivery> deliveries) {
+    public void send(List<? extends Delivery> given) {
+        HookMonitor monitor = session.context().services().hooks().monitor();
+        List<GuardedDelivery> deliveries =
+                given.stream().map(each -> new GuardedDelivery(monitor, each)).toList();
         session.loop().execute(() -> {
             if (isAttached()) {
                 QueueDeliveries line = session.outbound().queueDeliveries();

@@ -200,7 +200,7 @@ class FeedTest {
         AtomicBoolean hasThrown = new AtomicBoolean();
         Feed feed = open(FeedSettings.of("f", "t"), batch -> {
             if (!hasThrown.getAndSet(true)) {
-                throw new IllegalStateException("once");
+                throw new StackOverflowError("once");
             }
             batches.add(batch);
         });

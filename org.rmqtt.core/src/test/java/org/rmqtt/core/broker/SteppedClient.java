@@ -49,6 +49,12 @@ public final class SteppedClient implements Connection {
     /** The other packets after the CONNACK. */
     public final List<MqttPacket> replies = new ArrayList<>();
 
+    /** The packet with which the broker has closed the connection, if any. */
+    MqttPacket last;
+
+    /** Runs before each message is written. */
+    Runnable beforeMessage = () -> {};
+
     private final Queue<MqttPacket> unread = new ArrayDeque<>();
     private final SessionLoop loop;
     public final ConnectionHandler handler;
@@ -67,12 +73,17 @@ public final class SteppedClient implements Connection {
     }
 
     public SteppedClient(SteppedNode node, int loop, Connect connect) {
-        this.node = node;
-        this.loop = node.all().get(loop);
-        handler = node.broker.gate().open(this);
+        this(node, loop);
         write(connect);
         node.runUntil(() -> !replies.isEmpty());
         replies.clear();
+    }
+
+    /** A connection that has not sent CONNECT. */
+    SteppedClient(SteppedNode node, int loop) {
+        this.node = node;
+        this.loop = node.all().get(loop);
+        handler = node.broker.gate().open(this);
     }
 
     public void write(MqttPacket packet) {
@@ -148,6 +159,7 @@ public final class SteppedClient implements Connection {
     @Override
     public boolean publish(
             Message message, SharedFrames shared, QoS qos, boolean retain, boolean dup, int packetId, int[] ids) {
+        beforeMessage.run();
         return messages.add(message.topic() + "=" + new String(message.payload(), UTF_8));
     }
 
@@ -178,7 +190,8 @@ public final class SteppedClient implements Connection {
     }
 
     @Override
-    public void close(MqttPacket last) {
+    public void close(MqttPacket packet) {
+        last = packet;
         isClosed = true;
         loop.execute(() -> handler.onClosed(null));
     }
