@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "آخر إسقاط",
   "Last dropped at {0}, on topic {1}.": "آخر إسقاط في {0}، على الموضوع {1}.",
   "Last error": "آخر خطأ",
+  "Errors: {0}": "الأخطاء: {0}",
+  "Slow calls: {0}": "الاستدعاءات البطيئة: {0}",
   "Last topic": "آخر موضوع",
   "Latency": "زمن الاستجابة",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "اتركه فارغًا لجميع المواضيع. %c هو معرّف العميل، و%u اسم المستخدم.",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "الحمل على العقدة زائد: انتهت مهلة فحص حالتها",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "حلقة الأحداث {0} محجوبة منذ {1} ث بسبب الإضافة {2}",
+  "event loop {0} has been blocked for {1} s": "حلقة الأحداث {0} محجوبة منذ {1} ث",
   "node {0} is not responding": "العقدة {0} لا تستجيب",
   "the clock of node {0} is {1} s ahead": "ساعة العقدة {0} متقدمة بمقدار {1} ث",
   "the clock of node {0} is {1} s behind": "ساعة العقدة {0} متأخرة بمقدار {1} ث",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "সর্বশেষ ড্রপ",
   "Last dropped at {0}, on topic {1}.": "সর্বশেষ ড্রপের সময় {0}, টপিক {1}।",
   "Last error": "সর্বশেষ ত্রুটি",
+  "Errors: {0}": "ত্রুটি: {0}",
+  "Slow calls: {0}": "ধীর কল: {0}",
   "Last topic": "সর্বশেষ টপিক",
   "Latency": "লেটেন্সি",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "সব টপিকের জন্য খালি রাখুন। %c হলো ক্লায়েন্ট ID, %u ইউজার নেম।",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "নোড ওভারলোডেড: এর স্ট্যাটাস যাচাই টাইমআউট হয়েছে",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "প্লাগ-ইন {2} ইভেন্ট লুপ {0}-কে {1} সেকেন্ড ধরে ব্লক করে রেখেছে",
+  "event loop {0} has been blocked for {1} s": "ইভেন্ট লুপ {0} {1} সেকেন্ড ধরে ব্লক হয়ে আছে",
   "node {0} is not responding": "নোড {0} সাড়া দিচ্ছে না",
   "the clock of node {0} is {1} s ahead": "নোড {0}-এর ঘড়ি {1} সেকেন্ড এগিয়ে",
   "the clock of node {0} is {1} s behind": "নোড {0}-এর ঘড়ি {1} সেকেন্ড পিছিয়ে",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "Zuletzt verworfen",
   "Last dropped at {0}, on topic {1}.": "Zuletzt verworfen: {0}, Topic {1}.",
   "Last error": "Letzter Fehler",
+  "Errors: {0}": "Fehler: {0}",
+  "Slow calls: {0}": "Langsame Aufrufe: {0}",
   "Last topic": "Letztes Topic",
   "Latency": "Latenz",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "Für alle Topics leer lassen. %c ist die Client-ID, %u der Benutzername.",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "der Knoten ist überlastet: Timeout bei seiner Statusprüfung",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "Event-Loop {0} ist seit {1} s durch das Plug-in {2} blockiert",
+  "event loop {0} has been blocked for {1} s": "Event-Loop {0} ist seit {1} s blockiert",
   "node {0} is not responding": "Knoten {0} antwortet nicht",
   "the clock of node {0} is {1} s ahead": "die Uhr von Knoten {0} geht {1} s vor",
   "the clock of node {0} is {1} s behind": "die Uhr von Knoten {0} geht {1} s nach",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "Último descarte",
   "Last dropped at {0}, on topic {1}.": "Último descarte: {0}, en el tema {1}.",
   "Last error": "Último error",
+  "Errors: {0}": "Errores: {0}",
+  "Slow calls: {0}": "Llamadas lentas: {0}",
   "Last topic": "Último tema",
   "Latency": "Latencia",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "Déjelo vacío para todos los temas. %c es el ID de cliente y %u, el nombre de usuario.",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "el nodo está sobrecargado: su comprobación de estado agotó el tiempo de espera",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "el bucle de eventos {0} lleva {1} s bloqueado por el plug-in {2}",
+  "event loop {0} has been blocked for {1} s": "el bucle de eventos {0} lleva {1} s bloqueado",
   "node {0} is not responding": "el nodo {0} no responde",
   "the clock of node {0} is {1} s ahead": "el reloj del nodo {0} está adelantado {1} s",
   "the clock of node {0} is {1} s behind": "el reloj del nodo {0} está atrasado {1} s",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "Dernier abandon",
   "Last dropped at {0}, on topic {1}.": "Dernier abandon : {0}, sur le topic {1}.",
   "Last error": "Dernière erreur",
+  "Errors: {0}": "Erreurs : {0}",
+  "Slow calls: {0}": "Appels lents : {0}",
   "Last topic": "Dernier topic",
   "Latency": "Latence",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "Laissez vide pour tous les topics. %c est l'ID client, %u le nom d'utilisateur.",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "le nœud est surchargé : timeout de sa vérification d'état",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "la boucle d'événements {0} est bloquée depuis {1} s par le plug-in {2}",
+  "event loop {0} has been blocked for {1} s": "la boucle d'événements {0} est bloquée depuis {1} s",
   "node {0} is not responding": "le nœud {0} ne répond pas",
   "the clock of node {0} is {1} s ahead": "l'horloge du nœud {0} avance de {1} s",
   "the clock of node {0} is {1} s behind": "l'horloge du nœud {0} retarde de {1} s",

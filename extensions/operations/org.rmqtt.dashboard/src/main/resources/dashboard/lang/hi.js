@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "पिछला ड्रॉप",
   "Last dropped at {0}, on topic {1}.": "पिछला ड्रॉप {0} पर, टॉपिक {1} में हुआ।",
   "Last error": "पिछली त्रुटि",
+  "Errors: {0}": "त्रुटियाँ: {0}",
+  "Slow calls: {0}": "धीमी कॉल: {0}",
   "Last topic": "पिछला टॉपिक",
   "Latency": "लेटेंसी",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "सभी टॉपिक के लिए खाली छोड़ें। %c क्लाइंट ID है और %u यूज़र नाम।",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "नोड ओवरलोड है: उसकी स्थिति की जाँच टाइमआउट हो गई",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "इवेंट लूप {0} को प्लग-इन {2} ने {1} सेकंड से ब्लॉक कर रखा है",
+  "event loop {0} has been blocked for {1} s": "इवेंट लूप {0} {1} सेकंड से ब्लॉक है",
   "node {0} is not responding": "नोड {0} जवाब नहीं दे रहा है",
   "the clock of node {0} is {1} s ahead": "नोड {0} की घड़ी {1} सेकंड आगे है",
   "the clock of node {0} is {1} s behind": "नोड {0} की घड़ी {1} सेकंड पीछे है",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "Ultimo scarto",
   "Last dropped at {0}, on topic {1}.": "Ultimo scarto: {0}, sul topic {1}.",
   "Last error": "Ultimo errore",
+  "Errors: {0}": "Errori: {0}",
+  "Slow calls: {0}": "Chiamate lente: {0}",
   "Last topic": "Ultimo topic",
   "Latency": "Latenza",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "Lascia vuoto per tutti i topic. %c è l'ID client, %u il nome utente.",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "il nodo è sovraccarico: il controllo di stato è andato in timeout",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "l'event loop {0} è bloccato da {1} s dal plug-in {2}",
+  "event loop {0} has been blocked for {1} s": "l'event loop {0} è bloccato da {1} s",
   "node {0} is not responding": "il nodo {0} non risponde",
   "the clock of node {0} is {1} s ahead": "l'orologio del nodo {0} è avanti di {1} s",
   "the clock of node {0} is {1} s behind": "l'orologio del nodo {0} è indietro di {1} s",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "Último descarte",
   "Last dropped at {0}, on topic {1}.": "Último descarte: {0}, no tópico {1}.",
   "Last error": "Último erro",
+  "Errors: {0}": "Erros: {0}",
+  "Slow calls: {0}": "Chamadas lentas: {0}",
   "Last topic": "Último tópico",
   "Latency": "Latência",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "Deixe vazio para todos os tópicos. %c é o ID do cliente e %u, o nome de usuário.",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "o nó está sobrecarregado: timeout na verificação de status",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "o loop de eventos {0} está bloqueado há {1} s pelo plug-in {2}",
+  "event loop {0} has been blocked for {1} s": "o loop de eventos {0} está bloqueado há {1} s",
   "node {0} is not responding": "o nó {0} não está respondendo",
   "the clock of node {0} is {1} s ahead": "o relógio do nó {0} está {1} s adiantado",
   "the clock of node {0} is {1} s behind": "o relógio do nó {0} está {1} s atrasado",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "Последнее отбрасывание",
   "Last dropped at {0}, on topic {1}.": "Последнее сообщение отброшено {0}, топик {1}.",
   "Last error": "Последняя ошибка",
+  "Errors: {0}": "Ошибки: {0}",
+  "Slow calls: {0}": "Медленные вызовы: {0}",
   "Last topic": "Последний топик",
   "Latency": "Задержка",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "Оставьте пустым для всех топиков. %c — ID клиента, %u — имя пользователя.",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "узел перегружен: истёк тайм-аут проверки его состояния",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "цикл событий {0} заблокирован плагином {2} уже {1} с",
+  "event loop {0} has been blocked for {1} s": "цикл событий {0} заблокирован уже {1} с",
   "node {0} is not responding": "узел {0} не отвечает",
   "the clock of node {0} is {1} s ahead": "часы узла {0} спешат на {1} с",
   "the clock of node {0} is {1} s behind": "часы узла {0} отстают на {1} с",

@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "最近丟棄時間",
   "Last dropped at {0}, on topic {1}.": "最近一次於 {0} 丟棄，主題為 {1}。",
   "Last error": "最近的錯誤",
+  "Errors: {0}": "錯誤：{0}",
+  "Slow calls: {0}": "慢速呼叫：{0}",
   "Last topic": "最近的主題",
   "Latency": "延遲",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "留空表示所有主題。%c 代表用戶端 ID，%u 代表使用者名稱。",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "節點過載：狀態檢查逾時",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "事件迴圈 {0} 已被外掛 {2} 阻塞 {1} 秒",
+  "event loop {0} has been blocked for {1} s": "事件迴圈 {0} 已阻塞 {1} 秒",
   "node {0} is not responding": "節點 {0} 沒有回應",
   "the clock of node {0} is {1} s ahead": "節點 {0} 的時鐘快了 {1} 秒",
   "the clock of node {0} is {1} s behind": "節點 {0} 的時鐘慢了 {1} 秒",

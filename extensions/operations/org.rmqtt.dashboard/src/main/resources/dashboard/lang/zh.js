@@ -156,6 +156,8 @@ export const ui = {
   "Last dropped": "最近丢弃时间",
   "Last dropped at {0}, on topic {1}.": "最近一条在 {0}，主题为 {1}。",
   "Last error": "最近的错误",
+  "Errors: {0}": "错误：{0}",
+  "Slow calls: {0}": "慢调用：{0}",
   "Last topic": "最近的主题",
   "Latency": "延迟",
   "Leave empty for all topics. %c is the client ID, %u the user name.": "留空表示所有主题。%c 是客户端 ID，%u 是用户名。",
@@ -456,6 +458,8 @@ export const ui = {
 export const server = {
   // Alarms
   "the node is overloaded: its status check timed out": "节点过载：状态检查超时",
+  "event loop {0} has been blocked for {1} s by plug-in {2}": "事件循环 {0} 已被插件 {2} 阻塞 {1} 秒",
+  "event loop {0} has been blocked for {1} s": "事件循环 {0} 已阻塞 {1} 秒",
   "node {0} is not responding": "节点 {0} 无响应",
   "the clock of node {0} is {1} s ahead": "节点 {0} 的时钟快了 {1} 秒",
   "the clock of node {0} is {1} s behind": "节点 {0} 的时钟慢了 {1} 秒",

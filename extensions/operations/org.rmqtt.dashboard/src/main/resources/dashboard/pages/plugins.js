@@ -1,6 +1,7 @@
 // A row for each plug-in, a column for each node.
 import { everywhere, get, may } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
+import { number } from "/dashboard/format.js";
 import { ask, button } from "/dashboard/forms.js";
 import { nodeName, nodeNames } from "/dashboard/nodes.js";
 import { jars } from "/dashboard/pages/jars.js";
@@ -42,11 +43,18 @@ function buttons(name, places, isCluster) {
   );
 }
 
+// The errors and slow calls since the node started.
+const faults = (place) => [
+  place.errors > 0 && el("div", { class: "bad" }, t("Errors: {0}", number(place.errors))),
+  place.errors > 0 && el("div", { class: "soft" }, `${place.last_error_at} ${place.last_error}`),
+  place.slow_calls > 0 && el("div", { class: "bad" }, t("Slow calls: {0}", number(place.slow_calls))),
+];
+
 export async function plugins() {
   const [rows, deployed] = await Promise.all([get("/plugins"), may("administer") && jars()]);
   const all = answering(rows).flatMap((row) => row.plugins.map((plugin) => ({ node: row.node, ...plugin })));
   const detail = (place) => place.state !== "STOPPED" && el("div", { class: "soft" }, long(fromServer(place.descr)));
-  const cell = (place) => place && [badge(TONES[place.state] ?? "bad", t(place.state)), detail(place)];
+  const cell = (place) => place && [badge(TONES[place.state] ?? "bad", t(place.state)), detail(place), ...faults(place)];
   const line = ([name, places]) => [
     name,
     ...rows.map((row) => cell(places.find((place) => place.node === row.node))),

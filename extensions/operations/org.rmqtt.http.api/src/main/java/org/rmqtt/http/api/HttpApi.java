@@ -103,11 +103,13 @@ import org.rmqtt.http.api.node.AccessActions;
 import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.Drain;
+import org.rmqtt.http.api.node.GuardedServices;
 import org.rmqtt.http.api.node.Health;
 import org.rmqtt.http.api.node.NodeActions;
 import org.rmqtt.http.api.node.NodeFacts;
 import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.PluginActions;
+import org.rmqtt.http.api.node.PluginFaults;
 import org.rmqtt.http.api.node.QueueActions;
 import org.rmqtt.http.api.watch.AlarmBoard;
 import org.rmqtt.http.api.watch.ClientErrors;
@@ -149,6 +151,7 @@ public final class HttpApi implements ConfigurationListener {
         thread.setDaemon(true);
         return thread;
     });
+    private final GuardedServices guarded;
     private final JvmFigures jvm;
     private final NodeFigures figures;
     private final History history;
@@ -220,12 +223,13 @@ public final class HttpApi implements ConfigurationListener {
         settings = ApiSettings.of(properties);
         Path data = Path.of(context.getProperty("rmqtt.data.dir"));
         tokens = new Tokens(data.resolve("http-api-tokens"), settings.token(), System::currentTimeMillis);
+        guarded = new GuardedServices(runtime.pluginMonitor());
         jvm = new JvmFigures();
-        figures = new NodeFigures(runtime, () -> figuresOfPlugins, jvm);
+        figures = new NodeFigures(runtime, () -> guarded.figures(figuresOfPlugins), jvm);
         history = new History(data.resolve("http-api-history"), settings.retention(), System::currentTimeMillis);
         replicas = new HistoryReplicas(data, () -> settings.retention(), System::currentTimeMillis);
-        PluginActions plugins =
-                new PluginActions(registry, configurations, config, keys, () -> figuresOfPlugins, executor, tokens);
+        PluginActions plugins = new PluginActions(
+                registry, configurations, config, keys, () -> guarded.figures(figuresOfPlugins), executor, tokens);
         NodeFacts facts = new NodeFacts(
                 runtime.nodeId(), this::nodeName, String.valueOf(context.getProperty("rmqtt.version")), data);
         health = new Health(
@@ -244,8 +248,9 @@ public final class HttpApi implements ConfigurationListener {
                 figures,
                 history,
                 plugins,
+                new PluginFaults(runtime.pluginMonitor(), context),
                 access,
-                new BridgeActions(runtime.nodeId(), () -> bridges, plugins),
+                new BridgeActions(runtime.nodeId(), () -> guarded.bridges(bridges), plugins),
                 queues,
                 health,
                 () -> listeners,
@@ -271,7 +276,7 @@ public final class HttpApi implements ConfigurationListener {
                 runtime.nodeId(),
                 findings(registry, queues, data),
                 new RecentRows(data.resolve("http-api-alarms")),
-                () -> alarmListeners);
+                () -> guarded.listeners(alarmListeners));
         alarms.addTo(all, queries);
         traces = new Traces(context, queries, runtime);
         traces.addTo(all);
@@ -313,7 +318,7 @@ public final class HttpApi implements ConfigurationListener {
     }
 
     private Supplier<List<Finding>> findings(PluginRegistry registry, QueueActions queues, Path data) {
-        NodeWatch node = new NodeWatch(runtime, health, registry, listeners, () -> bridges, data);
+        NodeWatch node = new NodeWatch(runtime, health, registry, listeners, () -> guarded.bridges(bridges), data);
         PeerWatch peers = new PeerWatch(queries, tokens);
         ConnectionLimitWatch limits = new ConnectionLimitWatch();
         ProcessWatch process = new ProcessWatch();
@@ -328,7 +333,7 @@ public final class HttpApi implements ConfigurationListener {
             found.addAll(limits.check(listeners, System.nanoTime()));
             found.addAll(process.check(System.nanoTime()));
             found.addAll(backlogs.check(queues.views(), System.nanoTime()));
-            alarmSources.forEach(source -> source.conditions().forEach(each -> found.add(Finding.of(each))));
+            guarded.conditions(alarmSources).forEach(each -> found.add(Finding.of(each)));
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;
         };

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -26,6 +27,7 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.RecentRows;
 import org.rmqtt.http.api.http.Reply;
@@ -46,6 +48,9 @@ public record DiagnosticArchive(BundleContext context, NodeQueries queries, Conf
             "settings",
             "bundles",
             "threads");
+    /** Shorter than the timeout of a request. */
+    private static final long TIMEOUT_SECONDS = 10;
+
     /** Any other text may be a secret, whatever its key is called. */
     private static final Pattern HARMLESS =
             Pattern.compile("|true|false|\\d{1,5}(?i:ms|[smhdw]|[kmg]b?)|(\\d{1,3}\\.){3}\\d{1,3}:\\d{1,5}");
@@ -87,14 +92,20 @@ public record DiagnosticArchive(BundleContext context, NodeQueries queries, Conf
 
     private CompletionStage<Reply> archive() {
         Map<String, Object> files = new ConcurrentSkipListMap<>();
-        return CompletableFuture.allOf(PARTS.stream()
-                        .map(part -> queries.askAll(part, arguments(part))
-                                .thenAccept(answers -> answers.forEach(
-                                        (node, answer) -> files.put("node-" + node + "/" + part + ".json", answer)))
-                                .toCompletableFuture())
+        return CompletableFuture.allOf(queries.nodes().stream()
+                        .flatMap(node -> PARTS.stream().map(part -> collect(node, part)
+                                .thenAccept(answer -> files.put("node-" + node + "/" + part + ".json", answer))))
                         .toArray(CompletableFuture[]::new))
                 .thenApply(
                         done -> new Reply(200, "application/zip", "rmqtt-diagnostics.zip", out -> write(files, out)));
+    }
+
+    /** A part that fails or times out is replaced by the reason, since the archive is needed most when a node is stuck. */
+    private CompletableFuture<Object> collect(long node, String part) {
+        return queries.ask(node, part, arguments(part))
+                .toCompletableFuture()
+                .<Object>handle((answer, failure) -> failure == null ? answer : Failures.reason(failure))
+                .completeOnTimeout("timed out after " + TIMEOUT_SECONDS + " s", TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static JsonObject arguments(String part) {

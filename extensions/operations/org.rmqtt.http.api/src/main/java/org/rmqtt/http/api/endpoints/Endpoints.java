@@ -67,8 +67,10 @@ public final class Endpoints {
         get(
                 "/health/live",
                 "is_live",
-                "Liveness probe: returns 200 while the process is running",
-                request -> CompletableFuture.completedFuture(Reply.text("ok")));
+                "Liveness probe: returns 503 while an event loop is stuck, otherwise 200",
+                request -> queries.ask(queries.self(), "live")
+                        .thenApply(isLive ->
+                                isLive.getAsBoolean() ? Reply.text("ok") : new Reply(503, "text/plain", "not live")));
         get(
                 "/health/ready",
                 "is_ready",
@@ -78,8 +80,7 @@ public final class Endpoints {
                 "/health/replicated",
                 "is_replicated",
                 "Startup probe: returns 200 if this node is ready and no data is under-replicated, otherwise 503",
-                request -> status(queries.ask(queries.self(), "health"))
-                        .thenCombine(queries.ask(queries.self(), "cluster"), Endpoints::replicated));
+                request -> status(queries.ask(queries.self(), "health")).thenCompose(this::replicated));
         for (String what : List.of("cluster", "listeners")) {
             get(
                     "/" + what,
@@ -244,6 +245,13 @@ public final class Endpoints {
     private static CompletionStage<Reply> status(CompletionStage<JsonElement> health) {
         return health.thenApply(
                 json -> Reply.json(json.getAsJsonObject().get("running").getAsBoolean() ? 200 : 503, json));
+    }
+
+    /** A stuck event loop makes the node unhealthy, and would never answer the second query. */
+    private CompletionStage<Reply> replicated(Reply health) {
+        return health.status() == 200
+                ? queries.ask(queries.self(), "cluster").thenApply(cluster -> replicated(health, cluster))
+                : CompletableFuture.completedFuture(yesOrNo(health));
     }
 
     private static Reply replicated(Reply health, JsonElement cluster) {

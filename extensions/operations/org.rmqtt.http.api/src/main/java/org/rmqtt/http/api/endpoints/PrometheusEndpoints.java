@@ -84,7 +84,7 @@ final class PrometheusEndpoints {
 
     /** A node that is older has none. */
     private static void meters(Prometheus page, String node, Object answer) {
-        for (String kind : List.of("jvm", "bridges", "queues", "tenants", "alarms")) {
+        for (String kind : List.of("jvm", "bridges", "queues", "tenants", "plugins", "alarms")) {
             if (answer instanceof JsonObject json && json.has(kind)) {
                 json.getAsJsonArray(kind).forEach(meter -> page.meter(node, meter.getAsJsonObject()));
             }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.plugin.Readiness;
@@ -62,22 +64,40 @@ public final class Health {
     }
 
     CompletionStage<JsonObject> check() {
-        return runtime.cluster().thenApply(this::check);
+        // a stuck loop may keep the cluster's state from being read
+        List<String> stuck = stuckLoops();
+        return stuck.isEmpty()
+                ? runtime.cluster().thenApply(this::check)
+                : CompletableFuture.completedFuture(show(stuck, 0));
+    }
+
+    /** Describes each event loop that is stuck. */
+    List<String> stuckLoops() {
+        return runtime.pluginMonitor().stuckLoops().stream()
+                .map(PluginMonitor.StuckLoop::text)
+                .toList();
     }
 
     /** What is wrong with one subject; an empty list if nothing is. */
     public CompletionStage<List<String>> troubles(String subject) {
-        return runtime.cluster().thenApply(cluster -> troubles(subject, cluster));
+        List<String> stuck = subject.equals("listeners") ? stuckLoops() : List.of();
+        return stuck.isEmpty()
+                ? runtime.cluster().thenApply(cluster -> troubles(subject, cluster))
+                : CompletableFuture.completedFuture(stuck);
     }
 
     private JsonObject check(ClusterView cluster) {
         List<String> troubles = subjects().stream()
                 .flatMap(subject -> troubles(subject, cluster).stream())
                 .toList();
+        return show(troubles, cluster.leaderId());
+    }
+
+    private JsonObject show(List<String> troubles, long leaderId) {
         JsonObject json = new JsonObject();
         json.addProperty("node_id", runtime.nodeId());
         json.addProperty("running", troubles.isEmpty());
-        json.addProperty("leader_id", cluster.leaderId());
+        json.addProperty("leader_id", leaderId);
         json.addProperty("descr", troubles.isEmpty() ? "ok" : String.join("; ", troubles));
         json.add("troubles", Json.GSON.toJsonTree(troubles));
         return json;

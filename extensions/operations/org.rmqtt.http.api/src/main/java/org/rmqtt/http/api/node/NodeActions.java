@@ -37,6 +37,7 @@ public final class NodeActions {
     private final NodeFigures figures;
     private final History history;
     private final PluginActions plugins;
+    private final PluginFaults faults;
     private final AccessActions access;
     private final BridgeActions bridges;
     private final QueueActions queues;
@@ -57,6 +58,7 @@ public final class NodeActions {
             NodeFigures figures,
             History history,
             PluginActions plugins,
+            PluginFaults faults,
             AccessActions access,
             BridgeActions bridges,
             QueueActions queues,
@@ -70,6 +72,7 @@ public final class NodeActions {
         this.figures = figures;
         this.history = history;
         this.plugins = plugins;
+        this.faults = faults;
         this.access = access;
         this.bridges = bridges;
         this.queues = queues;
@@ -87,6 +90,8 @@ public final class NodeActions {
                 case "node" -> done(node(figures.stats()));
                 case "features" -> done(features());
                 case "health" -> health.check().thenApply(json -> json);
+                case "live" -> done(new JsonPrimitive(health.stuckLoops().isEmpty()));
+                case "plugins", "plugin" -> plugins.run(what, with).thenApply(faults::addTo);
                 case "cluster" -> runtime.cluster().thenCombine(runtime.streams(), NodeActions::cluster);
                 case "listeners" -> done(listeners());
                 case "stats" -> done(Json.figures(figures.stats()));
@@ -141,6 +146,7 @@ public final class NodeActions {
         json.add("bridges", bridges.meters());
         json.add("queues", queues.meters());
         json.add("tenants", TenantFigures.meters(runtime.tenants()));
+        json.add("plugins", faults.meters());
         json.add("alarms", alarmMeters.get());
         return json;
     }

@@ -43,6 +43,9 @@ public record NodeWatch(
 
     public List<Finding> look() {
         List<Finding> found = new ArrayList<>();
+        runtime.pluginMonitor()
+                .stuckLoops()
+                .forEach(loop -> found.add(new Finding("busy", "event loop " + loop.index(), loop.text())));
         ClusterView cluster = soon(runtime.cluster(), null);
         if (cluster == null) {
             found.add(new Finding("busy", "", "the node is overloaded: its status check timed out"));
