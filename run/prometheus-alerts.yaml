@@ -37,7 +37,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "RMQTT node {{ $labels.node }} is overloaded"
+          summary: "RMQTT node {{ $labels.node }} is overloaded or has a stuck event loop"
           runbook: docs/guides/troubleshooting.md#busy
 
       - alert: RmqttCertificate
