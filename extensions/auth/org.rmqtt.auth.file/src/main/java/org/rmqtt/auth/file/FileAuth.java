@@ -21,7 +21,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.commons.codec.digest.DigestUtils;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -255,7 +254,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     private static AuthDecision.Allow allow(PasswordFile.User user) {
         return new AuthDecision.Allow(
                 false,
-                new Grant(Map.of(LINE, DigestUtils.sha256Hex(user.hash()).substring(0, 16)), Grant.NEVER, List.of()));
+                new Grant(Map.of(LINE, Sha256.hex(user.hash()).substring(0, 16)), Grant.NEVER, List.of()));
     }
 
     @Override

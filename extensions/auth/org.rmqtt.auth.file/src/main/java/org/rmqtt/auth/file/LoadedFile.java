@@ -3,7 +3,6 @@ package org.rmqtt.auth.file;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
-import org.apache.commons.codec.digest.DigestUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,7 @@ final class LoadedFile<T> {
             String text = file.read();
             return new Version<>(
                     parser.apply(file.path(), text),
-                    DigestUtils.sha256Hex(String.join("\n", text.lines().toList())));
+                    Sha256.hex(String.join("\n", text.lines().toList())));
         } catch (IOException e) {
             throw new IllegalArgumentException(new PasswordFile(file.path()).describe(e), e);
         }
