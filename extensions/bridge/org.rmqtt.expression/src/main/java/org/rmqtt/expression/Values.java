@@ -114,6 +114,15 @@ public final class Values {
                 : Optional.empty();
     }
 
+    /**
+     * Reads Unix time in any unit, or ISO 8601 with an offset.
+     *
+     * @throws IllegalArgumentException if it is neither
+     */
+    public static Instant time(Object value) {
+        return TimeParser.instant(value, null, Instant.EPOCH);
+    }
+
     /** About the length of a result as text. */
     public static int length(Object value) {
         if (value instanceof String text) {

@@ -1,6 +1,6 @@
 /** CEL expressions over a message. No CEL type is visible outside this package. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 package org.rmqtt.expression;
 
 import org.osgi.annotation.bundle.Export;

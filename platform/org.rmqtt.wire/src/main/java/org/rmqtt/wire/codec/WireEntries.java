@@ -92,6 +92,11 @@ public final class WireEntries {
                 .bytes;
     }
 
+    /** A {@code KeptProto} with a retained message of a node outside a cluster. */
+    public static byte[] retained(Message message) {
+        return retained(message, 0, 0);
+    }
+
     /** A {@code KeptProto} with a retained message and its version, which is 0 outside a cluster. */
     public static byte[] retained(Message message, long versionTime, long versionNode) {
         byte[] version = KeptProto.newBuilder()

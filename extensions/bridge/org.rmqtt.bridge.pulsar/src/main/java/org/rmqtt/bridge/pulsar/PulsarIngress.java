@@ -9,6 +9,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.PulsarKeys;
 
 /** rmqtt-bridge-ingress-pulsar: consumes messages. */
 @Component(

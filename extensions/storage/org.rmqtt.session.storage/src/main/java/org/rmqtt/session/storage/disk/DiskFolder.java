@@ -120,6 +120,11 @@ public final class DiskFolder implements Folder {
         return FileChannel.open(file, options, OwnerOnly.fileAttributes(file));
     }
 
+    /** Creates an empty file with mode 0600, and returns it. */
+    public static Path createForOwner(Path file) throws IOException {
+        return Files.createFile(file, OwnerOnly.fileAttributes(file));
+    }
+
     @Override
     public void rename(String from, String to) throws IOException {
         check();

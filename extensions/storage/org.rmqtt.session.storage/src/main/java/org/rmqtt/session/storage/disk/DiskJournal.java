@@ -93,10 +93,16 @@ public final class DiskJournal implements ResumableJournal, Closeable {
      * @param mostBytes what it may take on the disk, or 0 for half of the file system
      */
     public DiskJournal(Opener opener, long mostWaitingBytes, long mostBytes) {
-        this(opener, mostWaitingBytes, mostBytes, Quota.MOST_SEGMENT_BYTES, DiskJournal::newThread);
+        this(opener, mostWaitingBytes, mostBytes, DiskJournal::newThread);
     }
 
-    /** The same with a limit for the size of segments; {@code threads} makes a single-threaded executor with a name. */
+    /** The same; {@code threads} makes a single-threaded executor with a name. */
+    public DiskJournal(
+            Opener opener, long mostWaitingBytes, long mostBytes, Function<String, ScheduledExecutorService> threads) {
+        this(opener, mostWaitingBytes, mostBytes, Quota.MOST_SEGMENT_BYTES, threads);
+    }
+
+    /** The same with a limit for the size of segments. */
     public DiskJournal(
             Opener opener,
             long mostWaitingBytes,

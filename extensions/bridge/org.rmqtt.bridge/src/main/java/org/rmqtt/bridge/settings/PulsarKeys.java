@@ -1,4 +1,4 @@
-package org.rmqtt.bridge.pulsar;
+package org.rmqtt.bridge.settings;
 
 import static org.rmqtt.api.config.Takes.Form.CHOICES;
 import static org.rmqtt.api.config.Takes.Form.DURATION;
@@ -22,10 +22,11 @@ import org.rmqtt.bridge.settings.CommonKeys.Inbound;
 import org.rmqtt.bridge.settings.CommonKeys.MessageTemplate;
 import org.rmqtt.bridge.settings.CommonKeys.Outbound;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
-import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.ServerUrl;
 
-/** The keys of the Pulsar bridges. They are declared in this bundle so that their files are checked without the optional jar. */
+/**
+ * The keys of the Pulsar bridges. They are declared in this bundle because the optional jar of the level 4 build declares none, and
+ * uses this class.
+ */
 public final class PulsarKeys {
     private PulsarKeys() {}
 

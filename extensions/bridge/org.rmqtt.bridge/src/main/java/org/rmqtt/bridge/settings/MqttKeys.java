@@ -1,0 +1,214 @@
+package org.rmqtt.bridge.settings;
+
+import static org.rmqtt.api.config.Takes.Form.CHOICES;
+import static org.rmqtt.api.config.Takes.Form.DURATION;
+import static org.rmqtt.api.config.Takes.Form.SIZE;
+import static org.rmqtt.bridge.settings.CommonKeys.ALWAYS;
+import static org.rmqtt.bridge.settings.CommonKeys.BRIDGE;
+import static org.rmqtt.bridge.settings.CommonKeys.MANY;
+import static org.rmqtt.bridge.settings.CommonKeys.ONE;
+
+import java.util.function.Predicate;
+import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.MoreKeys.NoEffect;
+import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.bridge.settings.CommonKeys.All;
+import org.rmqtt.bridge.settings.CommonKeys.Inbound;
+import org.rmqtt.bridge.settings.CommonKeys.Outbound;
+import org.rmqtt.bridge.settings.CommonKeys.Queue;
+import org.rmqtt.bridge.settings.CommonKeys.TopicName;
+
+/**
+ * The keys of the MQTT bridges.
+ *
+ * @deprecated Retained, unchanged, for plug-ins of the level 4 build. The shipped bridges declare their own keys.
+ */
+@Deprecated
+public final class MqttKeys {
+    private MqttKeys() {}
+
+    @MoreKeys(
+            manual = "bridges.md#MQTT",
+            prefix = BRIDGE,
+            keys = {
+                @MoreKeys.Key(
+                        name = "server",
+                        required = true,
+                        takes =
+                                @Takes(
+                                        check = Servers.class,
+                                        expected =
+                                                "an address such as tcp://host:1883, tls://host:8883 or wss://host/mqtt")),
+                @MoreKeys.Key(name = "client_id_prefix"),
+                @MoreKeys.Key(name = "client_id"),
+                @MoreKeys.Key(name = "username"),
+                @MoreKeys.Key(name = "password"),
+                @MoreKeys.Key(name = "root_cert"),
+                @MoreKeys.Key(name = "client_cert"),
+                @MoreKeys.Key(name = "client_key"),
+                @MoreKeys.Key(name = "client_key_password"),
+                @MoreKeys.Key(
+                        name = "connect_timeout",
+                        absent = "20s",
+                        takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
+                @MoreKeys.Key(
+                        name = "keepalive",
+                        absent = "60s",
+                        takes = @Takes(value = DURATION, from = "0", to = "65535s")),
+                @MoreKeys.Key(name = "mqtt_ver", absent = "v4", takes = @Takes(words = {"v4", "v5", "v3"})),
+                @MoreKeys.Key(name = "v4.clean_session", type = boolean.class, absent = "true"),
+                @MoreKeys.Key(name = "v5.clean_start", type = boolean.class, absent = "true"),
+                @MoreKeys.Key(
+                        name = "v5.session_expiry_interval",
+                        absent = "0",
+                        takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @MoreKeys.Key(
+                        name = "v5.receive_maximum",
+                        type = int.class,
+                        absent = "1024",
+                        takes = @Takes(from = "0", to = "65535")),
+                @MoreKeys.Key(
+                        name = "v5.maximum_packet_size",
+                        absent = "0",
+                        takes = @Takes(value = SIZE, from = "0", to = "4GB")),
+                @MoreKeys.Key(
+                        name = "v5.topic_alias_maximum",
+                        type = int.class,
+                        absent = "0",
+                        takes = @Takes(from = "0", to = "65535")),
+                @MoreKeys.Key(
+                        name = "v5.last_will.will_delay_interval",
+                        absent = "0",
+                        takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @MoreKeys.Key(
+                        name = "v5.last_will.message_expiry_interval",
+                        absent = "0",
+                        takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @MoreKeys.Key(name = "v5.last_will.content_type"),
+                @MoreKeys.Key(name = "v5.last_will.response_topic"),
+                @MoreKeys.Key(name = "v5.last_will.correlation_data"),
+                @MoreKeys.Key(
+                        name = "topics",
+                        type = String[].class,
+                        takes = @Takes(value = CHOICES, check = Line.class)),
+                @MoreKeys.Key(
+                        name = "alpn",
+                        type = String[].class,
+                        takes =
+                                @Takes(
+                                        value = CHOICES,
+                                        pattern = "[!-~]{1,255}",
+                                        expected = "a protocol name such as mqtt")),
+                @MoreKeys.Key(name = "max_qos", type = int.class, absent = "2", takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(name = "try_private", type = boolean.class, absent = "true"),
+                @MoreKeys.Key(name = "sync_retained", type = boolean.class, absent = "true"),
+                @MoreKeys.Key(
+                        name = "message_channel_capacity",
+                        type = int.class,
+                        takes = @Takes(from = "1", to = MANY)),
+                @MoreKeys.Key(
+                        name = "expiry_interval",
+                        absent = "5m",
+                        takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @MoreKeys.Key(
+                        name = "v4.last_will.topic",
+                        takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),
+                @MoreKeys.Key(name = "v4.last_will.message"),
+                @MoreKeys.Key(
+                        name = "v4.last_will.encoding",
+                        absent = "plain",
+                        takes = @Takes(words = {"plain", "base64"})),
+                @MoreKeys.Key(
+                        name = "v4.last_will.qos",
+                        type = int.class,
+                        absent = "0",
+                        takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(name = "v4.last_will.retain", type = boolean.class, absent = "false"),
+                @MoreKeys.Key(
+                        name = "v5.last_will.topic",
+                        takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),
+                @MoreKeys.Key(name = "v5.last_will.message"),
+                @MoreKeys.Key(
+                        name = "v5.last_will.encoding",
+                        absent = "plain",
+                        takes = @Takes(words = {"plain", "base64"})),
+                @MoreKeys.Key(
+                        name = "v5.last_will.qos",
+                        type = int.class,
+                        absent = "0",
+                        takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(name = "v5.last_will.retain", type = boolean.class, absent = "false")
+            },
+            withoutEffect = @NoEffect(names = "concurrent_client_limit", why = ONE))
+    interface Connection {}
+
+    /** {@code rmqtt-bridge-egress-mqtt}. */
+    @MoreKeys(
+            include = {All.class, Queue.class, Outbound.class, Connection.class},
+            prefix = BRIDGE,
+            keys = {
+                @MoreKeys.Key(
+                        name = "entries.#.remote.topic",
+                        absent = "${local.topic}",
+                        takes = @Takes(check = CommonKeys.TopicTemplate.class)),
+                @MoreKeys.Key(name = "entries.#.remote.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(name = "entries.#.remote.retain", type = boolean.class)
+            })
+    public interface Egress {}
+
+    /** {@code rmqtt-bridge-ingress-mqtt}. */
+    @MoreKeys(
+            include = {All.class, Queue.class, Inbound.class, Connection.class},
+            prefix = BRIDGE,
+            keys = {
+                @MoreKeys.Key(
+                        name = "entries.#.remote.topic",
+                        required = true,
+                        takes = @Takes(check = RemoteFilter.class, expected = "a topic filter")),
+                @MoreKeys.Key(
+                        name = "entries.#.remote.qos",
+                        type = int.class,
+                        absent = "0",
+                        takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(
+                        name = "entries.#.local.topic",
+                        absent = "${remote.topic}",
+                        takes = @Takes(check = LocalTopic.class))
+            })
+    public interface Ingress {}
+
+    static final class Servers implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return !text.contains("@")
+                    && ServerUrl.parse(text)
+                            .filter(url -> url.scheme().matches("wss?")
+                                    || url.scheme().matches("|tcp|tls|ssl|mqtts?")
+                                            && url.path().length() <= 1)
+                            .isPresent();
+        }
+    }
+
+    static final class Line implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            TopicLine.parse(text);
+            return true;
+        }
+    }
+
+    static final class RemoteFilter implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return TopicFilter.parse(text).isPresent();
+        }
+    }
+
+    static final class LocalTopic implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return Placeholders.checkTopic(text, "remote.topic");
+        }
+    }
+}
