@@ -16,8 +16,8 @@ public interface BootGate {
     /**
      * Opens the gate; any thread, any number of times.
      *
-     * @param waiting the plug-ins that are not ready although the node was to start with them; until they are, clients are
-     *     refused with Server unavailable
+     * @param waiting the cluster plug-ins that are not ready although the node was to start with them; unless it is empty,
+     *     clients are refused with Server unavailable until the node has joined its cluster
      */
     void open(Set<String> waiting);
 }

@@ -5,7 +5,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * A plug-in that is not of use as soon as its bundle is started registers this service while it starts. Listeners open at
  * boot only when every plug-in named in {@code plugins.default_startups} is ready, has failed, or took too long. In the last
- * two cases CONNECT is refused until the plug-in has done what it is there for, or its service is gone.
+ * two cases a security, storage or cluster plug-in makes the node refuse CONNECT until it is ready or unloaded. The node
+ * continues without any other plug-in.
  */
 public interface Readiness {
     /** The name under which the core reports that it refuses all clients. */

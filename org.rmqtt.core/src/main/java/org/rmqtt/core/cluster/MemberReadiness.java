@@ -17,6 +17,7 @@ final class MemberReadiness {
 
     private final Cluster cluster;
     private volatile Supplier<String> plugIn = () -> "";
+    private volatile boolean hasPlugInStarted;
 
     MemberReadiness(Cluster cluster) {
         this.cluster = cluster;
@@ -25,6 +26,7 @@ final class MemberReadiness {
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
     void explainedBy(Supplier<String> text) {
         plugIn = text;
+        hasPlugInStarted = true;
     }
 
     /** The node has a place in the cluster. Runs on the cluster's thread, again and again until it is complete. */
@@ -49,7 +51,9 @@ final class MemberReadiness {
             if (!reported.isEmpty()) {
                 return reported;
             } else if (membership instanceof Membership.Waiting) {
-                return "this node is waiting for its cluster";
+                return hasPlugInStarted
+                        ? "this node is waiting for its cluster"
+                        : "the cluster plug-in has not started";
             }
             return membership.hasLeft() && cluster.drainsOnStop()
                     ? "this node has left the cluster, and refuses clients because on_stop is \"drain\""

@@ -31,7 +31,7 @@ final class ShellHelp {
               config start|stop PLUGIN          starts or stops a plug-in, persistently
               config rollback VERSION           restores the values from before a version
             Change this node:
-              plugins start|stop NAME           starts or stops a plug-in until the broker restarts
+              plugins start|stop NAME           starts or stops a plug-in, without changing the configuration
               trace client ID...                logs the events of these clients
               trace topic FILTER...             logs the messages and subscriptions of these topics
               trace off                         stops all tracing

@@ -193,7 +193,7 @@ public final class Commands {
     }
 
     /** Starts or stops a plug-in. */
-    @Descriptor("starts or stops a plug-in until the broker restarts")
+    @Descriptor("starts or stops a plug-in, without changing the configuration")
     public String plugins(@Descriptor("start or stop") String verb, @Descriptor("the name of the plug-in") String name)
             throws PluginException {
         switch (verb) {

@@ -1,18 +1,16 @@
 package org.rmqtt.runtime.plugin;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
-import org.osgi.util.tracker.ServiceTracker;
 import org.rmqtt.api.config.ClusterConfig;
-import org.rmqtt.api.plugin.Readiness;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,48 +34,99 @@ final class BootWait {
         this.limit = limit;
     }
 
-    /** Gives those that are not ready in time, or have failed: without them the node is not what it was meant to be. */
-    Set<String> await() {
-        Set<String> late = new HashSet<>();
-        long deadline = System.nanoTime() + limit.toNanos();
-        ServiceTracker<Readiness, Readiness> tracker = new ServiceTracker<>(context, Readiness.class, null);
-        tracker.open();
-        try {
-            for (String name : wanted) {
-                Readiness plugin = find(name, tracker, deadline);
-                if (plugin == null && !plugins.isAwaited(name)) {
-                    continue;
-                }
-                String trouble = plugin == null ? "has not started" : await(plugin, deadline - System.nanoTime());
-                if (!trouble.isEmpty() && plugin != null && plugins.isFirst(name)) {
-                    // clients would find that what they left behind is gone
-                    LOG.warn(
-                            "Plug-in {} {}; listeners stay closed until it is ready: {}",
-                            name,
-                            trouble,
-                            Arrays.stream(tracker.getServices(new Readiness[0]))
-                                    .filter(each -> each.plugin().equals(name))
-                                    .map(Readiness::trouble)
-                                    .filter(reason -> !reason.isEmpty())
-                                    .findFirst()
-                                    .orElse("it is still starting, or has failed to start"));
-                    trouble = await(plugin, Long.MAX_VALUE);
-                }
-                boolean gone = plugin != null
-                        && !List.of(tracker.getServices(new Readiness[0])).contains(plugin);
-                if (!trouble.isEmpty() && !gone) {
-                    LOG.warn("Plug-in {} {}; opening the listeners anyway", name, trouble);
-                    late.add(name);
-                }
-            }
-        } catch (IllegalStateException e) {
-            LOG.debug("Broker stopped before its plug-ins were ready", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            tracker.close();
+    private PluginReadiness readiness(String name) {
+        return PluginReadiness.of(name, context, plugins);
+    }
+
+    /** Whether the session storage is still making its first attempt to recover. */
+    boolean isRecovering() {
+        return isRecovering(readiness(Plugins.STORAGE));
+    }
+
+    private boolean isRecovering(PluginReadiness storage) {
+        return wanted.contains(Plugins.STORAGE)
+                && isPending(Plugins.STORAGE, storage)
+                && storage.failure().isEmpty()
+                && storage.trouble().isEmpty();
+    }
+
+    void awaitRecovery() throws InterruptedException {
+        for (PluginReadiness now = readiness(Plugins.STORAGE); isRecovering(now); now = readiness(Plugins.STORAGE)) {
+            pause(now);
         }
-        return late;
+    }
+
+    /**
+     * Waits until each plug-in is ready or has failed, for at most the boot timeout.
+     *
+     * @param late gets the security and storage plug-ins that are not ready
+     * @return the cluster plug-ins that are not ready
+     */
+    Set<String> await(LatePlugins late) throws InterruptedException {
+        Set<String> cluster = new HashSet<>();
+        long deadline = System.nanoTime() + limit.toNanos();
+        for (String name : wanted) {
+            String problem = await(name, deadline);
+            if (problem.isEmpty()) {
+                continue;
+            }
+            PluginKind kind = plugins.kind(name);
+            switch (kind) {
+                case CLUSTER -> cluster.add(name);
+                case SECURITY, STORAGE -> late.add(name, kind);
+                case OTHER -> {}
+            }
+            LOG.warn(
+                    "Plug-in {} {}; opening the listeners {}",
+                    name,
+                    problem,
+                    kind == PluginKind.OTHER ? "without it" : "and refusing clients until it is ready");
+        }
+        return cluster;
+    }
+
+    /** Returns why a plug-in is not ready in the end; empty if it is, or need not be. */
+    private String await(String name, long deadline) throws InterruptedException {
+        PluginReadiness now = readiness(name);
+        while (isPending(name, now) && System.nanoTime() - deadline < 0) {
+            boolean hasReported = !now.reports().isEmpty();
+            pause(now);
+            now = readiness(name);
+            if (hasReported && now.reports().isEmpty() && now.failure().isEmpty()) {
+                // its bundle was stopped, which has the same effect as after the start
+                return "";
+            }
+        }
+        if (now.pending().isPresent() && plugins.isFirst(name) && !plugins.isUnloaded(name)) {
+            // clients would find that what they left behind is gone
+            LOG.warn(
+                    "Plug-in {} is not ready after {} ms; listeners stay closed until it is ready: {}",
+                    name,
+                    limit.toMillis(),
+                    now.trouble().isEmpty() ? "it is still starting, or has failed to start" : now.trouble());
+            while (now.pending().isPresent() && !plugins.isUnloaded(name)) {
+                pause(now);
+                now = readiness(name);
+            }
+        }
+        return plugins.isUnloaded(name) || now.reports().isEmpty() && !plugins.isAwaited(name) ? "" : now.problem();
+    }
+
+    /** Whether a plug-in is neither ready nor has failed. */
+    private boolean isPending(String name, PluginReadiness now) {
+        return !plugins.isUnloaded(name)
+                && (now.reports().isEmpty()
+                        ? plugins.isAwaited(name) && now.failure().isEmpty()
+                        : now.pending().isPresent());
+    }
+
+    /** Returns early if the plug-in becomes ready. */
+    private static void pause(PluginReadiness now) throws InterruptedException {
+        try {
+            now.pending().orElseGet(CompletableFuture::new).get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | CancellationException | TimeoutException e) {
+            // the caller reads the state again
+        }
     }
 
     /** Waits until the node has applied the changes that the cluster made while it was down. */
@@ -107,37 +156,6 @@ final class BootWait {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** What a plug-in says of itself; one that is to say something is given time to begin. */
-    private Readiness find(String name, ServiceTracker<Readiness, Readiness> tracker, long deadline)
-            throws InterruptedException {
-        while (true) {
-            int seen = tracker.getTrackingCount();
-            for (Readiness each : tracker.getServices(new Readiness[0])) {
-                if (each.plugin().equals(name)) {
-                    return each;
-                }
-            }
-            if (!plugins.isAwaited(name) || System.nanoTime() - deadline >= 0) {
-                return null;
-            }
-            if (tracker.getTrackingCount() == seen) {
-                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-            }
-        }
-    }
-
-    /** Gives what is the matter with a plug-in, or nothing. */
-    private String await(Readiness plugin, long nanos) throws InterruptedException {
-        try {
-            plugin.ready().toCompletableFuture().get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
-            return "";
-        } catch (ExecutionException e) {
-            return "failed to become ready: " + e.getCause().getMessage();
-        } catch (TimeoutException e) {
-            return "is not ready after " + limit.toMillis() + " ms";
         }
     }
 }

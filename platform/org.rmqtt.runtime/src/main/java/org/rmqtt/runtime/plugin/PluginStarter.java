@@ -1,6 +1,7 @@
 package org.rmqtt.runtime.plugin;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleListener;
@@ -120,6 +122,7 @@ public final class PluginStarter {
 
     private final RequiredPlugins required;
     private final Plugins plugins;
+    private final LatePlugins late;
     private final SecurityWatch security;
     private final DeploymentWatch deployments;
     private final ServiceRegistration<AlarmSource> alarms;
@@ -157,39 +160,88 @@ public final class PluginStarter {
         plugins = new Plugins(context, components, configurations, required, access::dismiss);
         registration = context.registerService(PluginRegistry.class, plugins, new Hashtable<>());
         deployments = new DeploymentWatch(plugins, new Deployments(context));
-        security = new SecurityWatch(context, components, access, required);
+        late = new LatePlugins(context, plugins);
+        security = new SecurityWatch(context, components, access, required, late);
         alarms = context.registerService(AlarmSource.class, security, null);
         context.addBundleListener(arrivals);
-        modified(config);
+
+        List<String> resumed = resumed(config);
+        List<String> afterRecovery = new ArrayList<>(resumed);
+        apply(config, name -> {
+            if (DefaultPlugins.FIRST.contains(name)) {
+                start(name);
+            } else {
+                afterRecovery.add(name);
+            }
+        });
+        Set<String> awaited = new LinkedHashSet<>(wanted);
+        awaited.addAll(resumed);
+        BootWait wait = new BootWait(context, plugins, awaited, ConfigValues.parseDuration(config.boot__timeout()));
+        if (!wait.isRecovering()) {
+            afterRecovery.forEach(this::start);
+            afterRecovery.clear();
+        }
+        afterRecovery.stream().filter(DefaultPlugins.LATER::contains).forEach(this::limitDeferral);
 
         CompletableFuture<Void> settled = unlisted;
-        BootWait wait = new BootWait(context, plugins, wanted, ConfigValues.parseDuration(config.boot__timeout()));
-
         Banner banner = new Banner(context, runtime, access, plugins, configurations);
-        Thread thread = new Thread(
+        Thread boot = new Thread(
                 () -> {
-                    Set<String> late = wait.await();
-                    wait.awaitClusterConfig();
-                    wait.awaitDeployed(required);
-                    checkSecurity();
-                    gate.open(late);
-                    later.scheduleWithFixedDelay(
-                            this::checkSecurity, SECURITY_MILLIS, SECURITY_MILLIS, TimeUnit.MILLISECONDS);
-                    later.scheduleWithFixedDelay(
-                            this::checkDeployments, DEPLOYMENTS_MILLIS, DEPLOYMENTS_MILLIS, TimeUnit.MILLISECONDS);
-                    banner.printWhenListening(
-                            () -> later.schedule(
-                                    () -> {
-                                        registerCondition(context);
-                                        listening.complete(null);
-                                    },
-                                    FIRST_CLIENTS_MILLIS,
-                                    TimeUnit.MILLISECONDS),
-                            settled);
+                    try {
+                        openGate(wait, afterRecovery, gate);
+                        banner.printWhenListening(this::onListening, settled);
+                    } catch (InterruptedException | IllegalStateException | RejectedExecutionException e) {
+                        LOG.debug("Broker stopped before its plug-ins were ready", e);
+                    }
                 },
                 "rmqtt-boot");
-        thread.setDaemon(true);
-        thread.start();
+        boot.setDaemon(true);
+        boot.start();
+    }
+
+    /** The security plug-ins that an operator has started by hand. Without them, the node would have to refuse all clients. */
+    private List<String> resumed(Config config) {
+        List<String> names = required.unlisted().stream()
+                .filter(name -> !listed(config).contains(name) && !required.isDisabled(name, disabled(config)))
+                .filter(plugins::isShipped)
+                .toList();
+        names.forEach(name ->
+                LOG.info("Starting security plug-in {}: it ran before the restart, and was not unloaded", name));
+        return names;
+    }
+
+    /** Bridges and queues find their sessions only after the recovery, so they start after it. */
+    private void openGate(BootWait wait, List<String> afterRecovery, BootGate gate) throws InterruptedException {
+        wait.awaitRecovery();
+        for (String name : afterRecovery) {
+            if (!plugins.isUnloaded(name) && !later.isShutdown()) {
+                start(name);
+            }
+        }
+        Set<String> cluster = wait.await(late);
+        wait.awaitClusterConfig();
+        wait.awaitDeployed(required);
+        while (!checkSecurity()) {
+            // the gate must not open without the refusals
+            TimeUnit.MILLISECONDS.sleep(SECURITY_MILLIS);
+        }
+        if (later.isShutdown()) {
+            throw new IllegalStateException("the component was deactivated");
+        }
+        gate.open(cluster);
+        later.scheduleWithFixedDelay(this::checkSecurity, SECURITY_MILLIS, SECURITY_MILLIS, TimeUnit.MILLISECONDS);
+        later.scheduleWithFixedDelay(
+                this::checkDeployments, DEPLOYMENTS_MILLIS, DEPLOYMENTS_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void onListening() {
+        later.schedule(
+                () -> {
+                    registerCondition(context);
+                    listening.complete(null);
+                },
+                FIRST_CLIENTS_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** For those who are to begin when the first clients have connected: the launcher starts the console then. */
@@ -202,11 +254,24 @@ public final class PluginStarter {
     /** Starts what has been added to the list and stops what has been taken away. */
     @Modified
     void modified(Config config) {
-        Set<String> disabled = Set.copyOf(List.of(config.disabled__default__startups()));
+        apply(config, this::start);
+    }
+
+    private static Set<String> disabled(Config config) {
+        return Set.copyOf(List.of(config.disabled__default__startups()));
+    }
+
+    private Set<String> listed(Config config) {
         Set<String> listed = new LinkedHashSet<>(DefaultPlugins.FIRST);
         listed.addAll(List.of(config.default__startups()));
-        listed.removeAll(disabled);
+        listed.removeAll(disabled(config));
         listed.removeIf(plugins.parts()::has);
+        return listed;
+    }
+
+    private void apply(Config config, Consumer<String> starter) {
+        Set<String> disabled = disabled(config);
+        Set<String> listed = listed(config);
         plugins.parts().leaveOut(disabled);
         Set<String> now = new LinkedHashSet<>(listed);
         DefaultPlugins.LATER.stream().filter(name -> !disabled.contains(name)).forEach(now::add);
@@ -219,10 +284,9 @@ public final class PluginStarter {
             }
             if (listed.contains(name) && isDeferred(name, listed)) {
                 afterwards(() -> startIfWanted(name));
-                later.schedule(() -> startUnlessListening(name), MAX_DEFERRAL_MILLIS, TimeUnit.MILLISECONDS);
+                limitDeferral(name);
             } else if (listed.contains(name)) {
-                start(name);
-                lookAfter(name);
+                starter.accept(name);
             } else {
                 // clients need none of them
                 afterwards(() -> startIfWanted(name));
@@ -230,6 +294,11 @@ public final class PluginStarter {
         }
         for (String name : before) {
             if (!now.contains(name) && (!DefaultPlugins.LATER.contains(name) || plugins.has(name))) {
+                attempt(() -> plugins.stop(name));
+            }
+        }
+        for (String name : required.unlisted()) {
+            if (required.isDisabled(name, disabled) && plugins.isShipped(name)) {
                 attempt(() -> plugins.stop(name));
             }
         }
@@ -243,17 +312,24 @@ public final class PluginStarter {
                 && listed.stream().allMatch(each -> each.equals(name) || DefaultPlugins.FIRST.contains(each));
     }
 
+    private void limitDeferral(String name) {
+        later.schedule(() -> startUnlessListening(name), MAX_DEFERRAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     private void startUnlessListening(String name) {
         if (!listening.isDone()) {
             startIfWanted(name);
         }
     }
 
-    private void checkSecurity() {
+    /** Returns whether the check was complete. */
+    private boolean checkSecurity() {
         try {
             security.check();
+            return true;
         } catch (IllegalStateException | IllegalArgumentException e) {
             LOG.debug("A bundle changed while its components were inspected", e);
+            return false;
         }
     }
 
@@ -273,6 +349,7 @@ public final class PluginStarter {
             LOG.error("{}", e.getMessage());
             deployments.reported(name);
         }
+        lookAfter(name);
     }
 
     private void afterwards(Runnable task) {

@@ -29,6 +29,7 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.broker.PluginView.State;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +44,7 @@ final class Plugins implements PluginRegistry {
     private static final String FIRST = "RMQTT-First";
 
     /** It is awaited even if its bundle is missing. Otherwise the node would acknowledge from memory. */
-    private static final String STORAGE = "rmqtt-session-storage";
+    static final String STORAGE = "rmqtt-session-storage";
 
     private static final String INSTALLS = "(rmqtt.installs=rest)";
     private static final int LOCK_TRIES = 100;
@@ -71,6 +72,9 @@ final class Plugins implements PluginRegistry {
 
     /** Those that were to start and could not, with what was said of them. */
     private final Map<String, String> unstarted = new ConcurrentHashMap<>();
+
+    /** Those that were stopped on purpose, and not started since. */
+    private final Set<String> unloaded = ConcurrentHashMap.newKeySet();
 
     Plugins(
             BundleContext context,
@@ -109,6 +113,45 @@ final class Plugins implements PluginRegistry {
                 || look(name)
                         .filter(bundle -> bundle.getHeaders("").get(FIRST) != null)
                         .isPresent();
+    }
+
+    PluginKind kind(String name) {
+        if (name.equals(STORAGE)) {
+            return PluginKind.STORAGE;
+        }
+        return DefaultPlugins.SECURITY.contains(name)
+                ? PluginKind.SECURITY
+                : look(name).map(PluginKind::of).orElse(PluginKind.OTHER);
+    }
+
+    boolean isUnloaded(String name) {
+        return unloaded.contains(name);
+    }
+
+    /** Whether a plug-in is part of the build, so that nothing but this class starts it. */
+    boolean isShipped(String name) {
+        return has(name) && look(name).filter(deployments::has).isEmpty();
+    }
+
+    /** Why a plug-in has failed to start; empty if it runs, or only waits for a service or its configuration. */
+    String failure(String name) {
+        try {
+            Bundle bundle = look(name).orElse(null);
+            if (bundle == null) {
+                return unstarted.containsKey(name) ? "no bundle provides it" : "";
+            } else if (bundle.getState() != Bundle.ACTIVE) {
+                return unstarted.containsKey(name) ? whyInactive(bundle) : "";
+            }
+            String prefix = names(bundle).size() > 1 ? KeyCatalog.pid(name) : "";
+            boolean hasFailed = components.getComponentDescriptionDTOs(bundle).stream()
+                    .filter(description -> description.name.startsWith(prefix))
+                    .flatMap(description -> components.getComponentConfigurationDTOs(description).stream())
+                    .anyMatch(component -> component.state == ComponentConfigurationDTO.FAILED_ACTIVATION);
+            return hasFailed ? trouble(name, bundle) : "";
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            LOG.debug("Plug-in {} changed while it was inspected", name, e);
+            return "";
+        }
     }
 
     /** Starts a plug-in again whose components have not been given the configuration that is there for them. */
@@ -286,6 +329,7 @@ final class Plugins implements PluginRegistry {
         if (parts.turn(name, true)) {
             return;
         }
+        unloaded.remove(name);
         Bundle bundle;
         try {
             bundle = find(name);
@@ -398,6 +442,9 @@ final class Plugins implements PluginRegistry {
 
         if (parts.turn(name, false)) {
             return;
+        }
+        if (look(name).isPresent() || asked().contains(name)) {
+            unloaded.add(name);
         }
         unstarted.remove(name);
         try {

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.DefaultPlugins;
@@ -21,7 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The security plug-ins without which this node must not admit clients. A plug-in is required from the moment it runs until an operator
- * unloads it or removes it from the configuration. The set is persisted, so that it survives a restart. Thread-safe.
+ * unloads it or removes it from the configuration. The set is persisted: a restart neither forgets a plug-in nor leaves it stopped.
+ * Thread-safe.
  */
 final class RequiredPlugins {
     /** How long a plug-in that was stopped explicitly is reported. */
@@ -46,25 +49,38 @@ final class RequiredPlugins {
     private final Map<String, Long> releasedNanos = new HashMap<>();
     private final Optional<String> readError;
     private Set<String> listed = Set.of();
+    private Set<String> disabled = Set.of();
 
-    /** Guards the next two fields, so that service events do not wait for the disk. */
+    /** Those that an operator has started although they were disabled already. Earlier releases do not read their file. */
+    private final Set<String> overriding = new TreeSet<>();
+
+    private final Path overridingFile;
+
+    /** Guards the next three fields, so that service events do not wait for the disk. */
     private final Object fileLock = new Object();
 
     private String persisted;
+    private String persistedOverriding;
     private boolean hasWriteFailed;
 
     RequiredPlugins(Path file, LongSupplier nanoTime) {
         this.file = file;
         this.nanoTime = nanoTime;
-        readError = load();
+        overridingFile = file.resolveSibling(file.getFileName() + "-started");
+        readError = load(file, this::parse).or(() -> load(overridingFile, overriding::add));
         persisted = serialize();
+        persistedOverriding = serializeOverriding();
     }
 
-    private Optional<String> load() {
+    private void parse(String line) {
+        int space = line.indexOf(' ');
+        states.put(line.substring(space + 1), State.valueOf(line.substring(0, Math.max(0, space))));
+    }
+
+    private static Optional<String> load(Path file, Consumer<String> lines) {
         try {
-            for (String line : Files.notExists(file) ? List.<String>of() : Files.readAllLines(file)) {
-                int space = line.indexOf(' ');
-                states.put(line.substring(space + 1), State.valueOf(line.substring(0, Math.max(0, space))));
+            if (!Files.notExists(file)) {
+                Files.readAllLines(file).forEach(lines);
             }
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
@@ -79,19 +95,40 @@ final class RequiredPlugins {
     }
 
     /** Applies the configured plug-in lists, after their plug-ins have been started and stopped. */
-    synchronized void configure(Set<String> nowListed, Set<String> disabled) {
+    synchronized void configure(Set<String> nowListed, Set<String> nowDisabled) {
         nowListed.stream()
                 .filter(name -> DefaultPlugins.SECURITY.contains(name) && !listed.contains(name))
                 .forEach(name -> states.put(name, State.LISTED));
         listed = Set.copyOf(nowListed);
+        disabled = Set.copyOf(nowDisabled);
+        overriding.retainAll(disabled);
         Map.copyOf(states).forEach((name, state) -> {
             if (state != State.RELEASED) {
                 require(name);
-                if (disabled.contains(name) || (state == State.LISTED && !listed.contains(name))) {
+                if (isDisabled(name, disabled) || (state == State.LISTED && !listed.contains(name))) {
                     release(name);
                 }
             }
         });
+    }
+
+    /** Whether a list of disabled plug-ins stops this one. The later of the operator's two decisions counts. */
+    synchronized boolean isDisabled(String name, Set<String> nowDisabled) {
+        return nowDisabled.contains(name) && !overriding.contains(name);
+    }
+
+    /** The required plug-ins that {@code plugins.default_startups} does not list, by name. */
+    synchronized List<String> unlisted() {
+        return states.keySet().stream()
+                .filter(name -> states.get(name) == State.UNLISTED)
+                .toList();
+    }
+
+    /** A shipped plug-in has started. A deployed one starts whether or not it is disabled, which is no decision of an operator. */
+    synchronized void started(String name) {
+        if (disabled.contains(name)) {
+            overriding.add(name);
+        }
     }
 
     synchronized boolean isListed(String name) {
@@ -117,6 +154,7 @@ final class RequiredPlugins {
         boolean isMissing = missing().contains(name);
         if (isMissing) {
             states.put(name, State.RELEASED);
+            overriding.remove(name);
         }
         return isMissing;
     }
@@ -152,16 +190,27 @@ final class RequiredPlugins {
                 .collect(Collectors.joining());
     }
 
-    /** Writes the file if it is out of date. Blocks. */
+    private synchronized String serializeOverriding() {
+        return overriding.stream().map(name -> name + "\n").collect(Collectors.joining());
+    }
+
+    /** Writes the files that are out of date. Blocks. */
     void persist() {
         synchronized (fileLock) {
             String content = serialize();
-            if (readError.isPresent() || content.equals(persisted)) {
+            String overrides = serializeOverriding();
+            if (readError.isPresent()) {
                 return;
             }
             try {
-                OwnerFile.write(file, content.getBytes(UTF_8));
-                persisted = content;
+                if (!overrides.equals(persistedOverriding)) {
+                    OwnerFile.write(overridingFile, overrides.getBytes(UTF_8));
+                    persistedOverriding = overrides;
+                }
+                if (!content.equals(persisted)) {
+                    OwnerFile.write(file, content.getBytes(UTF_8));
+                    persisted = content;
+                }
                 hasWriteFailed = false;
             } catch (IOException e) {
                 if (!hasWriteFailed) {

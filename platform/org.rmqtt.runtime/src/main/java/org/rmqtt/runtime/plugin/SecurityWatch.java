@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the security plug-ins for {@link RequiredPlugins}, and raises an alarm for each that is stopped. Refuses clients in the place of
- * one that cannot start or has not run in this process; the core does that for one that has run. Thread-safe.
+ * one that cannot start or has not run in this process, and of the {@link LatePlugins}; the core does that for one that has run.
+ * Thread-safe.
  */
 final class SecurityWatch implements AlarmSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityWatch.class);
@@ -55,6 +56,8 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
     private final ServiceComponentRuntime components;
     private final AccessControl access;
     private final RequiredPlugins required;
+    private final LatePlugins late;
+    private final Refuser refuser = new Refuser();
     private final ServiceTracker<Object, String> services;
 
     /** The security components of each revision of a running bundle. */
@@ -73,16 +76,18 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
     private boolean isClosed;
 
     private static final class Refuser implements Gatekeeper, Authorizer {
-        private static final String REASON = "a security plug-in has failed";
+        private static final String FAILED = "a security plug-in has failed";
+
+        private volatile String reason = FAILED;
 
         @Override
         public Optional<AuthDecision.Deny> bars(ClientInfo client) {
-            return Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, REASON));
+            return Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, reason));
         }
 
         @Override
         public Verdict authorize(ClientInfo client, Action action, String topic, QoS qos, boolean retain) {
-            return new Verdict.Unavailable(REASON, true);
+            return new Verdict.Unavailable(reason, true);
         }
     }
 
@@ -91,11 +96,15 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
         @Override
         public String addingService(ServiceReference<Object> reference) {
             Bundle bundle = reference.getBundle();
-            if (bundle == null || Plugins.names(bundle).isEmpty() && !new Deployments(context).has(bundle)) {
+            boolean isDeployed = bundle != null && new Deployments(context).has(bundle);
+            if (bundle == null || Plugins.names(bundle).isEmpty() && !isDeployed) {
                 return null;
             }
             String name = Plugins.mainName(bundle);
             bundles.put(name, bundle.getSymbolicName());
+            if (!isDeployed) {
+                required.started(name);
+            }
             required.serviceAdded(name);
             return name;
         }
@@ -110,7 +119,12 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
     }
 
     SecurityWatch(
-            BundleContext context, ServiceComponentRuntime components, AccessControl access, RequiredPlugins required) {
+            BundleContext context,
+            ServiceComponentRuntime components,
+            AccessControl access,
+            RequiredPlugins required,
+            LatePlugins late) {
+        this.late = late;
         this.context = context;
         this.components = components;
         this.access = access;
@@ -158,6 +172,13 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
                 .toList();
         for (String name : missing) {
             failure = failure == null && !bundles.containsKey(name) ? whyMissing(name) : failure;
+        }
+        Optional<LatePlugins.Refusal> notReady = late.refusal();
+        if (failure != null) {
+            refuser.reason = Refuser.FAILED;
+        } else if (notReady.isPresent()) {
+            refuser.reason = notReady.get().summary();
+            failure = notReady.get().cause();
         }
         refuse(failure);
         raiseAlarms(missing);
@@ -237,7 +258,7 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
 
     private void refuse(String failure) {
         if (failure != null && !failure.equals(refusedFor)) {
-            refusal = refusal == null ? new SecurityServices(context, "The node", new Refuser()) : refusal;
+            refusal = refusal == null ? new SecurityServices(context, "The node", refuser) : refusal;
             refusal.configure(() -> {
                 throw new IllegalArgumentException(failure);
             });

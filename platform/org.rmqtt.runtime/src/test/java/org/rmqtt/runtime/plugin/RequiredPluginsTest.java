@@ -63,6 +63,26 @@ class RequiredPluginsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // disabled when it was started, disabled at the restart, started again
+        "false, false, true",
+        "true,  true,  true",
+        "true,  false, true",
+        "false, true,  false"
+    })
+    void aPluginThatWasStartedByHandStartsAgainUnlessItWasDisabledSince(
+            boolean wasDisabled, boolean isDisabled, boolean isStartedAgain) {
+        RequiredPlugins node = start(Set.of(), guardIf(wasDisabled));
+        node.started(GUARD);
+        node.serviceAdded(GUARD);
+        for (int restarts = 0; restarts < 2; restarts++) {
+            node.persist();
+            node = start(Set.of(), guardIf(isDisabled));
+            assertThat(node.unlisted()).containsExactlyElementsOf(guardIf(isStartedAgain));
+        }
+    }
+
     @Test
     void aShippedPluginIsRequiredAsSoonAsItIsListed() {
         Set<String> listed = Set.of("rmqtt-acl", "rmqtt-web-hook");

@@ -221,6 +221,37 @@ class FailClosedIT {
         }
     }
 
+    @Test
+    void aSecurityPluginThatWasStartedByHandRunsUntilItIsUnloadedOrDisabled() throws Exception {
+        BrokerProcess.Builder node = guarded()
+                .plugin("rmqtt-auth-file", "password_file = 'passwd'")
+                .key("plugins.default_startups", "['rmqtt-http-api']")
+                .key("plugins.disabled_default_startups", "['rmqtt-acl']");
+        try (BrokerProcess broker = node.start()) {
+            Api api = new Api(broker);
+            Console console = Console.of(broker);
+            until("the console is open", () -> console.get("/bundles.json").statusCode() == 200);
+            assertThat(publish(broker, "valve/1")).isEqualTo(NOBODY_SUBSCRIBES);
+
+            console.post("/bundles/org.rmqtt.acl", Map.of("action", "start"));
+            api.call("PUT", "/plugins/1/rmqtt-auth-file/load", null);
+            api.call("PUT", "/plugins/1/rmqtt-tenants/load", null);
+            api.call("PUT", "/plugins/1/rmqtt-tenants/unload", null);
+            assertThat(broker.terminate()).isZero();
+        }
+        try (BrokerProcess broker = node.start()) {
+            Api api = new Api(broker);
+            assertThat(publish(broker, "valve/1")).isEqualTo(NOT_AUTHORIZED);
+            assertThat(api.get("/health/ready").status()).isEqualTo(200);
+            assertThat(api.get("/plugins/1/rmqtt-auth-file").text()).contains("ACTIVE");
+            assertThat(api.get("/plugins/1/rmqtt-tenants").text()).contains("STOPPED");
+
+            broker.edit("['rmqtt-acl']", "['rmqtt-acl', 'rmqtt-auth-file']");
+            api.await("/plugins/1/rmqtt-auth-file", answer -> answer.text().contains("STOPPED"));
+            assertThat(api.get("/plugins/1/rmqtt-acl").text()).contains("ACTIVE");
+        }
+    }
+
     private static void writeBrokenPlugin(Path jar) throws IOException {
         Manifest manifest = new Manifest();
         Map.of(
