@@ -1,8 +1,10 @@
 package org.rmqtt.core.broker;
 
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
@@ -77,15 +79,36 @@ public final class RetainerComponent {
 
     private final Broker broker;
 
+    /** A change of the storage type writes or reads all retained messages. */
+    private final ExecutorService migration;
+
+    private volatile boolean isPersistent;
+
     /** Applies the settings to the running broker. */
     @Activate
     public RetainerComponent(@Reference BrokerHolder holder, Map<String, Object> properties) {
         broker = holder.broker();
-        modified(properties);
+        migration = broker.env().newExecutor("rmqtt-retain-migrate", 1);
+        if (configure(properties)) {
+            initStorageType();
+        }
+    }
+
+    /** The recovery must find it set. There are no messages to move yet. */
+    private void initStorageType() {
+        broker.keptRetained().setWanted(isPersistent);
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
+        boolean wasPersistent = isPersistent;
+        if (configure(properties) && isPersistent != wasPersistent) {
+            migration.execute(() -> broker.keptRetained().setWanted(isPersistent));
+        }
+    }
+
+    /** Returns whether the settings are valid. */
+    private boolean configure(Map<String, Object> properties) {
         try {
             Config config = SETTINGS.as(Config.class, properties);
             broker.retained()
@@ -94,9 +117,16 @@ public final class RetainerComponent {
                             ConfigValues.parseSize(config.max__payload__size()),
                             ConfigValues.parseDuration(config.retained__message__ttl())
                                     .toSeconds()));
-            broker.keptRetained().setWanted(!config.storage_type().equals("ram"));
+            isPersistent = !config.storage_type().equals("ram");
+            return true;
         } catch (IllegalArgumentException e) {
             LOG.error("Invalid retained message settings; the previous settings remain in effect: {}", e.getMessage());
+            return false;
         }
+    }
+
+    @Deactivate
+    void deactivate() {
+        migration.shutdown();
     }
 }

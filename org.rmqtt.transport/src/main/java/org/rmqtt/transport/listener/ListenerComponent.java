@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,11 +28,13 @@ import org.slf4j.LoggerFactory;
 /**
  * One listener for each factory configuration, once the broker has booted. A configuration that cannot be used is an
  * ERROR line and a {@link #trouble} when it is the first one; later ones leave the last good one in force.
+ *
+ * <p>Opening resolves a host name, reads files and may download a CRL, so a worker thread does it. The services are
+ * registered when the first attempt has ended.
  */
 @Component(
         name = ListenerComponent.PID,
-        service = {ListenerInfo.class, Runnable.class, AlarmSource.class},
-        property = "rmqtt.reload=listener",
+        service = {},
         immediate = true,
         configurationPid = ListenerComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
@@ -44,12 +47,18 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(2);
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long MAX_RETRY_MILLIS = 5000;
+
+    /** Longer than the download of a CRL, and shorter than the shutdown timeout. */
+    private static final long CLOSE_MILLIS = 15_000;
+
     private static final String SERVICE_PID = "service.pid";
 
     private final String pid;
     private final SessionLoops loops;
     private final ConnectionGate gate;
     private final Path dataDirectory;
+    private final Registrar registrar;
+    private final Thread worker;
 
     /** Null until a configuration could be read. */
     private volatile Listener listener;
@@ -58,8 +67,17 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
 
     // guarded by this
     private Map<String, Object> wanted;
-    private Thread retrier;
+    private boolean isModified = true;
+    private boolean isReloadDue;
     private boolean isEnded;
+    private Runnable unregister = () -> {};
+
+    /** Registers the services of a listener, and returns what unregisters them. */
+    interface Registrar {
+        Runnable register(ListenerComponent listener);
+    }
+
+    private record Work(Map<String, Object> properties, boolean isModified, boolean isReloadDue) {}
 
     /**
      * Begins to listen. A listener whose configuration is wrong, whose address cannot be bound or whose certificate cannot be
@@ -79,72 +97,133 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
                 gate,
                 Optional.ofNullable(context.getProperty("rmqtt.data.dir"))
                         .map(Path::of)
-                        .orElse(null));
+                        .orElse(null),
+                opened -> context.registerService(
+                        new String[] {
+                            ListenerInfo.class.getName(), Runnable.class.getName(), AlarmSource.class.getName()
+                        },
+                        opened,
+                        new Hashtable<>(Map.of("rmqtt.reload", "listener", SERVICE_PID, opened.pid)))::unregister);
     }
 
-    ListenerComponent(Map<String, Object> properties, SessionLoops loops, ConnectionGate gate, Path dataDirectory) {
+    ListenerComponent(
+            Map<String, Object> properties,
+            SessionLoops loops,
+            ConnectionGate gate,
+            Path dataDirectory,
+            Registrar registrar) {
         this.dataDirectory = dataDirectory;
         pid = properties.getOrDefault(SERVICE_PID, PID).toString();
         this.loops = loops;
         this.gate = gate;
-        modified(properties);
+        this.registrar = registrar;
+        wanted = properties;
+        worker = new Thread(this::work, "rmqtt-listen-" + name());
+        worker.setDaemon(true);
+        worker.start();
     }
 
     @Modified
     synchronized void modified(Map<String, Object> properties) {
         wanted = properties;
-        String failure = apply();
-        if (failure != null && boundAddress() != null) {
-            LOG.error("Listener reconfiguration failed: {}; the previous settings stay active", failure);
-        } else if (failure != null) {
-            LOG.error("Listener {} failed to start: {}", name(), failure);
-            if (retrier == null) {
-                retrier = new Thread(this::retry, "rmqtt-listen-" + name());
-                retrier.setDaemon(true);
-                retrier.start();
+        isModified = true;
+        notifyAll();
+    }
+
+    /** On SIGHUP. */
+    @Override
+    public synchronized void run() {
+        isReloadDue = true;
+        notifyAll();
+    }
+
+    /** The port may be held by a broker that is stopping, and the address or the certificate may not be there yet. */
+    private void work() {
+        try {
+            boolean isRegistered = false;
+            long retryMillis = 0;
+            for (Work next = take(0); next != null; next = take(retryMillis)) {
+                if (next.isModified() || retryMillis > 0) {
+                    long backoff = Math.max(FIRST_RETRY_MILLIS, Math.min(2 * retryMillis, MAX_RETRY_MILLIS));
+                    retryMillis = attempt(next) ? 0 : backoff;
+                }
+                if (next.isReloadDue() && listener != null) {
+                    listener.reloadCertificate();
+                }
+                if (!isRegistered) {
+                    register();
+                    isRegistered = true;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            if (listener != null) {
+                listener.close();
             }
         }
     }
 
-    /** Returns why the wanted configuration is not in force, or null. */
-    private String apply() {
+    /** Waits for a request, or for the time of a retry unless that is 0. Returns null once the component is deactivated. */
+    private synchronized Work take(long retryMillis) throws InterruptedException {
+        while (!isEnded && !isModified && !isReloadDue) {
+            wait(retryMillis);
+            if (retryMillis > 0) {
+                break;
+            }
+        }
+        Work next = isEnded ? null : new Work(wanted, isModified, isReloadDue);
+        isModified = false;
+        isReloadDue = false;
+        return next;
+    }
+
+    /** Returns false if the listener is closed although it should be open. A retry that fails is not logged. */
+    private boolean attempt(Work work) {
+        String failure = apply(work.properties());
+        if (failure != null && boundAddress() != null) {
+            LOG.error("Listener reconfiguration failed: {}; the previous settings stay active", failure);
+        } else if (failure != null && work.isModified()) {
+            LOG.error("Listener {} failed to start: {}", name(), failure);
+        }
+        return failure == null || boundAddress() != null;
+    }
+
+    /** Returns why the configuration is not in force, or null. */
+    private String apply(Map<String, Object> properties) {
         try {
-            ListenerSettings settings = ListenerSettingsParser.parse(pid, wanted);
+            ListenerSettings settings = ListenerSettingsParser.parse(pid, properties);
             if (listener == null) {
                 listener = new Listener(settings, loops, gate, CERTIFICATE_INTERVAL, dataDirectory);
                 listener.open();
             } else {
                 listener.modify(settings);
             }
+            refusal = "";
             return null;
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            refusal = isSwitchedOff(wanted) ? "" : e.getMessage();
-            return e.getMessage();
+        } catch (RuntimeException | LinkageError e) {
+            boolean isExpected = e instanceof IllegalArgumentException || e instanceof IllegalStateException;
+            String failure = isExpected ? String.valueOf(e.getMessage()) : e.toString();
+            refusal = isSwitchedOff(properties) ? "" : failure;
+            return failure;
         }
     }
 
-    /** The port may be held by a broker that is stopping, and the address or the certificate may not be there yet. */
-    private synchronized void retry() {
+    private void register() {
+        Runnable registration;
         try {
-            long millis = FIRST_RETRY_MILLIS;
-            do {
-                wait(millis);
-                millis = Math.min(2 * millis, MAX_RETRY_MILLIS);
-            } while (!isEnded && boundAddress() == null && apply() != null);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            retrier = null;
+            registration = registrar.register(this);
+        } catch (IllegalStateException e) {
+            LOG.debug("The transport stopped while listener {} was opening", name(), e);
+            return;
         }
-    }
-
-    /** On SIGHUP. */
-    @Override
-    public synchronized void run() {
-        notifyAll();
-        if (listener != null && !isEnded) {
-            listener.reloadCertificate();
+        synchronized (this) {
+            if (!isEnded) {
+                unregister = registration;
+                return;
+            }
         }
+        registration.run();
     }
 
     private static boolean isSwitchedOff(Map<String, Object> properties) {
@@ -156,11 +235,17 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     }
 
     @Deactivate
-    synchronized void deactivate() {
-        isEnded = true;
-        notifyAll();
-        if (listener != null) {
-            listener.close();
+    void deactivate() throws InterruptedException {
+        Runnable registration;
+        synchronized (this) {
+            isEnded = true;
+            registration = unregister;
+            notifyAll();
+        }
+        registration.run();
+        worker.join(CLOSE_MILLIS);
+        if (worker.isAlive()) {
+            LOG.warn("Timeout while closing listener {}: it is still reading its certificate or CRL", name());
         }
     }
 
@@ -181,7 +266,8 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
 
     @Override
     public String trouble() {
-        return listener == null ? refusal : listener.trouble();
+        String trouble = listener == null ? "" : listener.trouble();
+        return trouble.isEmpty() && boundAddress() == null ? refusal : trouble;
     }
 
     @Override

@@ -1,12 +1,16 @@
 package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.transport.fixture.EchoGate;
@@ -14,16 +18,25 @@ import org.rmqtt.transport.fixture.TestLoops;
 
 class ListenerComponentTest {
     private final TestLoops loops = TestLoops.best(1);
+    private final AtomicBoolean isRegistered = new AtomicBoolean();
     private ListenerComponent component;
 
     @AfterEach
-    void stop() {
+    void stop() throws InterruptedException {
         component.deactivate();
         loops.close();
     }
 
     private void open(Object... keysAndValues) {
-        component = new ListenerComponent(properties(keysAndValues), loops, new EchoGate(), null);
+        activate(properties(keysAndValues));
+        until("the services are registered", isRegistered::get);
+    }
+
+    private void activate(Map<String, Object> properties) {
+        component = new ListenerComponent(properties, loops, new EchoGate(), null, opened -> {
+            isRegistered.set(true);
+            return () -> isRegistered.set(false);
+        });
     }
 
     private static Map<String, Object> properties(Object... keysAndValues) {
@@ -47,8 +60,32 @@ class ListenerComponentTest {
 
         component.modified(properties("max_packet_size", "10KB"));
 
-        assertThat(component.trouble()).isEmpty();
+        until(
+                "the listener is open",
+                () -> component.boundAddress() != null && component.trouble().isEmpty());
+    }
+
+    @Test
+    void neitherActivationNorModificationWaitsForTheListenerToOpen() throws InterruptedException {
+        // binding needs the event loop
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        loops.all().get(0).execute(resumed::join);
+        try {
+            assertTimeoutPreemptively(Duration.ofMinutes(5), () -> {
+                activate(properties());
+                component.modified(properties("max_packet_size", "10KB"));
+            });
+            assertThat(isRegistered).isFalse();
+        } finally {
+            resumed.complete(null);
+        }
+
+        until("the services are registered", isRegistered::get);
         assertThat(component.boundAddress()).isNotNull();
+
+        component.deactivate();
+        assertThat(isRegistered).isFalse();
+        assertThat(component.boundAddress()).isNull();
     }
 
     @Test
@@ -67,7 +104,7 @@ class ListenerComponentTest {
 
             component.modified(properties("addr", "127.0.0.1:" + second.getLocalPort()));
 
-            assertThat(component.trouble()).contains(":" + second.getLocalPort());
+            until("the reason is the last one", () -> component.trouble().contains(":" + second.getLocalPort()));
         }
     }
 

@@ -22,6 +22,9 @@ final class FrameworkProperties {
         properties.put("felix.cache.locking", "false");
         properties.put("felix.log.level", "1");
         properties.put("ds.showtrace", "false");
+        // After this time, SCR gives up binding a service whose component is still activating, and never tries again.
+        // Without any I/O, an activation can exceed the default of 5 s on an overloaded machine.
+        properties.put("ds.lock.timeout.milliseconds", "30000");
         http(properties);
         if (directories.pluginsDir() != null) {
             hotDeployment(properties, directories);

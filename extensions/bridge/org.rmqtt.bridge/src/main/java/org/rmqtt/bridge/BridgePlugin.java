@@ -60,6 +60,12 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private final SynchronousBundleListener ending = BridgePlugin::onBundle;
     private BrokerRuntime runtime;
 
+    // guarded by this
+    private Map<String, Table> wanted = Map.of();
+
+    /** Waits for outdated bridges to end; null if there are none. */
+    private Thread replacer;
+
     /** Takes the RMQTT name, and the interface that the header {@code RMQTT-Keys} names for it. */
     protected BridgePlugin(String name, Class<?> keys) {
         this.name = name;
@@ -102,17 +108,51 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         if (ALL.add(this)) {
             context.addBundleListener(ending);
         }
-        Map<String, Table> wanted = new LinkedHashMap<>();
+        Map<String, Table> enabled = new LinkedHashMap<>();
         try {
-            enabledBridges(properties).forEach(bridge -> wanted.put(bridge.text("name"), bridge));
+            enabledBridges(properties).forEach(bridge -> enabled.put(bridge.text("name"), bridge));
         } catch (IllegalArgumentException e) {
             LOG.error(
                     "Invalid configuration for {}; its bridges keep their previous settings: {}", name, e.getMessage());
             return;
         }
-        Map<String, Meters> before =
+        wanted = enabled;
+        if (replacer == null) {
+            reconcile(context, Map.of());
+        }
+    }
+
+    /** Ends the bridges that are outdated. A bridge gets seconds to finish, so its successor is started by another thread. */
+    private synchronized void reconcile(BundleContext context, Map<String, Meters> before) {
+        Map<String, Running> outdated =
                 end(site -> !wanted.containsKey(site.settings().text("name"))
                         || !site.settings().equalsBut(wanted.get(site.settings().text("name")), Bridge.LIVE));
+        if (outdated.isEmpty()) {
+            replacer = null;
+            start(context, before);
+            return;
+        }
+        Map<String, Meters> meters = new HashMap<>(before);
+        outdated.forEach((bridge, each) -> meters.put(bridge, each.bridge.site().meters()));
+        replacer = new Thread(() -> replace(context, outdated, meters), name + "-replace");
+        replacer.setDaemon(true);
+        replacer.start();
+    }
+
+    private void replace(BundleContext context, Map<String, Running> outdated, Map<String, Meters> meters) {
+        try {
+            awaitEnd(outdated);
+        } finally {
+            synchronized (this) {
+                // not if the plug-in or the process is stopping
+                if (ALL.contains(this)) {
+                    reconcile(context, meters);
+                }
+            }
+        }
+    }
+
+    private void start(BundleContext context, Map<String, Meters> before) {
         wanted.forEach((bridge, settings) -> {
             if (running.containsKey(bridge)) {
                 Site site = running.get(bridge).bridge.site();
@@ -125,21 +165,31 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             }
         });
         runtime.retireFeeds(name + "/");
+        String names = wanted.isEmpty() ? "no bridge is enabled" : String.join(", ", wanted.keySet());
         CompletableFuture.allOf(running.values().stream()
                         .map(each -> each.bridge.ready().toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
-                .thenRun(() -> LOG.info(
-                        "Applied the settings of {}: {}",
-                        name,
-                        wanted.isEmpty() ? "no bridge is enabled" : String.join(", ", wanted.keySet())));
+                .thenRun(() -> LOG.info("Applied the settings of {}: {}", name, names));
     }
 
     /** The queues stay, and grow until the plug-in is back. */
     @Deactivate
-    protected final synchronized void deactivate(BundleContext context) {
-        ALL.remove(this);
+    protected final void deactivate(BundleContext context) {
+        Thread busy;
+        synchronized (this) {
+            ALL.remove(this);
+            busy = replacer;
+        }
         context.removeBundleListener(ending);
         end(site -> true);
+        try {
+            if (busy != null) {
+                busy.join();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        awaitEnd(Map.copyOf(running));
     }
 
     /** When the process ends all bridges do, side by side, while the storage can still note what they have sent. */
@@ -155,18 +205,23 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         }
     }
 
-    private Map<String, Meters> end(Predicate<Site> which) {
+    /** Tells bridges to end, and returns them. */
+    private Map<String, Running> end(Predicate<Site> which) {
         Map<String, Running> ending = new HashMap<>(running);
         ending.values().removeIf(each -> !which.test(each.bridge.site()));
         ending.values().forEach(each -> each.bridge.end());
-        Map<String, Meters> meters = new HashMap<>();
-        ending.forEach((bridge, each) -> {
-            each.bridge.awaitEnd();
-            each.registration.unregister();
-            running.remove(bridge);
-            meters.put(bridge, each.bridge.site().meters());
-        });
-        return meters;
+        return ending;
+    }
+
+    private void awaitEnd(Map<String, Running> ending) {
+        try {
+            for (Running each : ending.values()) {
+                each.bridge.awaitEnd();
+                each.registration.unregister();
+            }
+        } finally {
+            running.keySet().removeAll(ending.keySet());
+        }
     }
 
     @Override

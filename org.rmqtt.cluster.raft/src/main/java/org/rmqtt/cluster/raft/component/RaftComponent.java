@@ -3,8 +3,11 @@ package org.rmqtt.cluster.raft.component;
 import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -47,6 +50,18 @@ public final class RaftComponent implements Services {
     private final PeerNetworkFactory networks;
     private final StateMachine machine;
     private final ServiceRegistration<Readiness> readiness;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+
+    /** Reading the settings resolves a host name. Of several pending configurations, only the last one is applied. */
+    private final ThreadPoolExecutor configurer = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(1),
+            Threads.named("rmqtt-raft-config"),
+            new ThreadPoolExecutor.DiscardOldestPolicy());
+
     private volatile ClusterNode node;
     private volatile ServiceRegistration<Backup> backup;
     private volatile ServiceRegistration<ClusterTerms> terms;
@@ -69,17 +84,9 @@ public final class RaftComponent implements Services {
         data = Path.of(folder == null ? "data/" + nodeId : folder);
         this.networks = networks;
         this.machine = machine;
-        CompletionStage<Void> ready;
-        try {
-            begin(take(properties));
-            ready = node.ready();
-        } catch (IllegalArgumentException e) {
-            wrong = e.getMessage();
-            LOG.error("Cluster cannot start until its configuration is fixed: {}", wrong);
-            ready = CompletableFuture.failedFuture(e);
-        }
         readiness = context.registerService(
-                Readiness.class, ready(ready), new Hashtable<>(Map.of(ClusterTerms.READINESS, true)));
+                Readiness.class, readiness(), new Hashtable<>(Map.of(ClusterTerms.READINESS, true)));
+        modified(properties);
     }
 
     /** Checks all values, and only then gives the core those that are its. */
@@ -102,9 +109,16 @@ public final class RaftComponent implements Services {
         node = new ClusterNode(settings, data, networks, machine, this, this::exit);
         backup = context.registerService(
                 Backup.class, (Backup) folder -> node.backUp(folder.resolve("cluster.snapshot")), null);
+        node.ready().whenComplete((done, failure) -> {
+            if (failure == null) {
+                ready.complete(null);
+            } else {
+                ready.completeExceptionally(failure);
+            }
+        });
     }
 
-    private Readiness ready(CompletionStage<Void> ready) {
+    private Readiness readiness() {
         return new Readiness() {
             @Override
             public String plugin() {
@@ -126,23 +140,40 @@ public final class RaftComponent implements Services {
 
     @Modified
     void modified(Map<String, Object> properties) {
-        RaftSettings settings;
+        configurer.execute(() -> configure(properties));
+    }
+
+    private void configure(Map<String, Object> properties) {
         try {
-            settings = take(properties);
-        } catch (IllegalArgumentException e) {
-            LOG.error("Invalid cluster configuration; the previous settings stay active: {}", e.getMessage());
-            return;
-        }
-        if (node == null) {
-            begin(settings);
-        } else {
-            node.update(settings);
+            RaftSettings settings = take(properties);
+            if (node == null) {
+                begin(settings);
+            } else {
+                node.update(settings);
+            }
+        } catch (RuntimeException e) {
+            String cause = e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : e.toString();
+            if (node == null) {
+                wrong = cause;
+                LOG.error("Cluster cannot start until its configuration is fixed: {}", cause);
+                ready.completeExceptionally(e);
+            } else {
+                LOG.error("Invalid cluster configuration; the previous settings stay active: {}", cause);
+            }
         }
     }
 
     /** First nobody waits for this plug-in any more, then it ends. */
     @Deactivate
     void deactivate() {
+        configurer.shutdown();
+        try {
+            if (!configurer.awaitTermination(1, TimeUnit.MINUTES)) {
+                LOG.warn("Timeout while waiting for the cluster configuration to be applied");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         readiness.unregister();
         if (node != null) {
             backup.unregister();

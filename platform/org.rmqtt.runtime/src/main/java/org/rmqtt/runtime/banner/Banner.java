@@ -39,6 +39,7 @@ public final class Banner {
 
     private static final String LISTENER_PID = "org.rmqtt.transport.listener";
     private static final long PATIENCE_MILLIS = 15_000;
+    private static final long SLOW_LISTENER_MILLIS = 60_000;
     private static final long LISTENERS_LOOK_MILLIS = 5;
     private static final long CONSOLE_LOOK_MILLIS = 25;
     private static final int CONNECT_MILLIS = 500;
@@ -67,9 +68,9 @@ public final class Banner {
     }
 
     /**
-     * Logs the block as soon as every configured listener and the console are up, or after fifteen seconds.
+     * Logs the block as soon as every configured listener and the console are up, or after their timeouts.
      *
-     * @param whenListening runs before, as soon as the listeners are up
+     * @param whenListening runs before, as soon as the listeners are up, or after fifteen seconds
      * @param settled is done when the plug-ins are there that come after them
      */
     public void printWhenListening(Runnable whenListening, Future<?> settled) {
@@ -78,12 +79,11 @@ public final class Banner {
             ServiceTracker<ListenerInfo, ListenerInfo> tracker =
                     new ServiceTracker<>(context, ListenerInfo.class, null);
             tracker.open();
-            long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
-            while (tracker.size() < wanted && System.nanoTime() < deadline) {
-                TimeUnit.MILLISECONDS.sleep(LISTENERS_LOOK_MILLIS);
-            }
-            tracker.getServices(); // waits for one that is about to open
+            awaitListeners(tracker, wanted, PATIENCE_MILLIS);
             whenListening.run();
+            // scripts take the summary as the sign that they can connect
+            awaitListeners(tracker, wanted, SLOW_LISTENER_MILLIS);
+            long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
             InetSocketAddress http = httpAddress();
             boolean console = answers(http);
             while (!console && System.nanoTime() < deadline) {
@@ -98,6 +98,15 @@ public final class Banner {
             LOG.debug("Broker stopped before the startup summary was logged", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** A listener is registered when it has opened or failed. */
+    private static void awaitListeners(ServiceTracker<?, ?> listeners, int wanted, long millis)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+        while (listeners.size() < wanted && System.nanoTime() < deadline) {
+            TimeUnit.MILLISECONDS.sleep(LISTENERS_LOOK_MILLIS);
         }
     }
 

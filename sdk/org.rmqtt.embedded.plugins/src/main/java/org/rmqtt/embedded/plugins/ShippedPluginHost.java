@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.service.cm.Configuration;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class ShippedPluginHost implements PluginHost {
     private static final Logger LOG = LoggerFactory.getLogger(ShippedPluginHost.class);
     private static final long START_TIMEOUT_SECONDS = 60;
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final String JOURNAL_COMPONENT = "org.rmqtt.core.broker.JournalComponent";
 
     /** The components through which the core binds the services of plug-ins, as it does in {@code rmqttd}. */
@@ -76,7 +78,9 @@ public final class ShippedPluginHost implements PluginHost {
         CompletableFuture<Void> messageStore = whenRegistered(MessageStore.class);
         settings.forEach((plugin, properties) -> {
             running.push(new Component(plugin.pid(), properties, registry));
-            if (plugin == ShippedPlugin.MESSAGE_STORAGE) {
+            if (plugin == ShippedPlugin.SESSION_STORAGE && dependents.isEmpty()) {
+                awaitRecovery();
+            } else if (plugin == ShippedPlugin.MESSAGE_STORAGE) {
                 await(plugin.pluginName(), messageStore, () -> "");
             }
             awaitReadiness();
@@ -125,12 +129,21 @@ public final class ShippedPluginHost implements PluginHost {
         return registered;
     }
 
-    /** Reads the services anew each time, because one may be registered while another becomes ready. */
-    private void awaitReadiness() {
-        // the core would retry a journal that has not opened, but the caller of start() can be told
+    /** The core would retry a journal that has not opened, but the caller of start() can be told. A recovery has no timeout. */
+    private void awaitRecovery() {
         readiness()
                 .filter(each -> each.getClass().getName().equals(JOURNAL_COMPONENT))
-                .forEach(ShippedPluginHost::requireHealthy);
+                .forEach(journal -> {
+                    while (!journal.ready().toCompletableFuture().isDone()
+                            && !Thread.currentThread().isInterrupted()) {
+                        requireHealthy(journal);
+                        LockSupport.parkNanos(POLL_NANOS);
+                    }
+                });
+    }
+
+    /** Reads the services anew each time, because one may be registered while another becomes ready. */
+    private void awaitReadiness() {
         readiness().forEach(plugin -> await(plugin.plugin(), plugin.ready(), plugin::trouble));
         readiness().forEach(ShippedPluginHost::requireHealthy);
     }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.jar.JarFile;
@@ -204,6 +205,28 @@ class ArchitectureIT {
                 .check(ALL);
     }
 
+    /** A component that waits delays the configuration of all others, and SCR gives up binding its services. */
+    @Test
+    void noComponentWaitsDuringActivationOrModification() {
+        assertThat(ActivationWaits.in(
+                        ALL,
+                        Set.of(
+                                // at most a second, for SCR's own thread, so that the next client sees a core plug-in
+                                // switched
+                                "CoreParts.await",
+                                // at most ten seconds, and only while another thread holds the framework's global lock
+                                "Plugins.start",
+                                // once per process, for its own threads to start
+                                "NettyLoops.<init>",
+                                // no messages exist yet
+                                "RetainerComponent.initStorageType",
+                                // accepts only IP addresses
+                                "Network.parse",
+                                // only if http.laddr has a host name and no token is set
+                                "HttpApi.isLoopback")))
+                .isEmpty();
+    }
+
     /** From Java 25 on it has a single thread on two processors, and any plug-in may block that. */
     @Test
     void nothingWaitsForTheCommonPool() {
@@ -308,13 +331,21 @@ class ArchitectureIT {
         }
     }
 
+    /** Except for the classes that it exported in the level 4 build, and the keys that the Pulsar jar of that build needs. */
     @Test
     void theBridgeEngineNamesNoBridge() throws IOException {
         Pattern kind = Pattern.compile("(?i)kafka|pulsar|nats|reduct|influx|gress-|sql");
+        String released = "org/rmqtt/bridge/settings/(Kafka|Nats|Pulsar|Reduct|Sink)Keys[$.].*";
         try (JarFile jar = new JarFile(BrokerProcess.bundle("org.rmqtt.bridge").toFile())) {
-            assertThat(jar.getManifest().getMainAttributes().getValue("RMQTT-Keys"))
-                    .doesNotContainPattern(kind);
-            assertThat(jar.stream().map(entry -> entry.getName())).noneMatch(kind.asPredicate());
+            assertThat(jar.getManifest()
+                            .getMainAttributes()
+                            .getValue("RMQTT-Keys")
+                            .split(",", -1))
+                    .filteredOn(clause -> kind.matcher(clause).find())
+                    .hasSize(2)
+                    .allMatch(clause -> clause.contains("PulsarKeys"));
+            assertThat(jar.stream().map(entry -> entry.getName()).filter(name -> !name.matches(released)))
+                    .noneMatch(kind.asPredicate());
         }
     }
 

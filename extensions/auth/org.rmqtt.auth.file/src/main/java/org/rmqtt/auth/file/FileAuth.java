@@ -253,8 +253,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     private static AuthDecision.Allow allow(PasswordFile.User user) {
         return new AuthDecision.Allow(
-                false,
-                new Grant(Map.of(LINE, Sha256.hex(user.hash()).substring(0, 16)), Grant.NEVER, List.of()));
+                false, new Grant(Map.of(LINE, Sha256.hex(user.hash()).substring(0, 16)), Grant.NEVER, List.of()));
     }
 
     @Override

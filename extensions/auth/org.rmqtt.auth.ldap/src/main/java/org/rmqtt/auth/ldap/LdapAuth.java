@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.osgi.framework.BundleContext;
@@ -45,6 +46,9 @@ public final class LdapAuth implements Authenticator, PluginFigures, AlarmSource
     private final ServerOutage outage = new ServerOutage(NAME);
     private final ScheduledExecutorService prober = SlowChecks.threads(NAME + "-probe", 1);
 
+    /** Closing a connection writes to the server. */
+    private final Executor closer = SlowChecks.threads(NAME + "-close", 1);
+
     /** Null until there have been settings that can be used. */
     private volatile Setup setup;
 
@@ -67,7 +71,7 @@ public final class LdapAuth implements Authenticator, PluginFigures, AlarmSource
             Setup before = setup;
             setup = new Setup(new Directory(config), new Servers(config, services.file(config.tls_ca())));
             checks.setThreads(config.pool__size());
-            Optional.ofNullable(before).ifPresent(old -> old.servers().close());
+            Optional.ofNullable(before).ifPresent(old -> closer.execute(old.servers()::close));
             if (!setup.servers().isEncrypted()) {
                 LOG.warn("Passwords are sent to the LDAP server unencrypted; use an ldaps:// URL or starttls = true");
             }

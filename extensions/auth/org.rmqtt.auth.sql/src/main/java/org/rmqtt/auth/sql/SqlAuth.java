@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,6 +50,10 @@ public final class SqlAuth implements Authenticator, PluginFigures, AlarmSource 
     private final SlowChecks checks = new SlowChecks(NAME);
     private final ServerOutage outage = new ServerOutage(NAME);
     private final ScheduledExecutorService prober = SlowChecks.threads(NAME + "-probe", 1);
+
+    /** Closing a pool waits for its connection attempts. */
+    private final Executor closer = SlowChecks.threads(NAME + "-close", 1);
+
     private final LongAdder cached = new LongAdder();
     private final LongAdder evicted = new LongAdder();
 
@@ -80,7 +85,7 @@ public final class SqlAuth implements Authenticator, PluginFigures, AlarmSource 
                     new AccountCache(ConfigValues.parseDuration(config.cache__ttl()), evicted::increment),
                     config.disconnect__if__pub__rejected());
             checks.setThreads(config.pool__size());
-            Optional.ofNullable(before).ifPresent(old -> old.database().close());
+            Optional.ofNullable(before).ifPresent(old -> closer.execute(old.database()::close));
             return config.priority();
         });
     }

@@ -2,11 +2,11 @@ package org.rmqtt.session.storage;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -54,9 +54,12 @@ public final class SessionStorage implements PluginFigures {
     private final BundleContext context;
 
     /** The last one goes first. */
-    private final Deque<ServiceRegistration<?>> offered = new ArrayDeque<>();
+    private final Deque<ServiceRegistration<?>> offered = new ConcurrentLinkedDeque<>();
 
-    /** Offers the journal; the broker has taken everything back when this returns. */
+    /** The core reads the whole journal while it is being registered, which takes too long for an activation. */
+    private final Thread recovery = new Thread(this::offerJournal, "rmqtt-journal-recovery");
+
+    /** Begins to offer the journal. */
     @Activate
     public SessionStorage(
             BundleContext context, Map<String, Object> properties, @Reference ConfigurationAdmin configurations)
@@ -90,6 +93,11 @@ public final class SessionStorage implements PluginFigures {
         }
         journal = new DiskJournal(
                 this::open, Runtime.getRuntime().maxMemory() / WAITING_PART, mostBytes(config(properties)));
+        recovery.setDaemon(true);
+        recovery.start();
+    }
+
+    private void offerJournal() {
         offer(Journal.class, journal, Map.of());
         BackupCommand backup = new BackupCommand(journal, node);
         offer(Backup.class, folder -> backup.into(folder.resolve("sessions")), Map.of());
@@ -134,6 +142,7 @@ public final class SessionStorage implements PluginFigures {
     /** The broker writes what it has left to say while the service goes, and only then the journal ends. */
     @Deactivate
     void deactivate() {
+        awaitRecovery();
         if (redis != null) {
             redis.stop();
         }
@@ -144,6 +153,21 @@ public final class SessionStorage implements PluginFigures {
             }
         } catch (IOException e) {
             LOG.error("Failed to close the journal gracefully: {}", e.getMessage());
+        }
+    }
+
+    /** An interrupt must not close the journal under the core. */
+    private void awaitRecovery() {
+        boolean isInterrupted = false;
+        while (recovery.isAlive()) {
+            try {
+                recovery.join();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 

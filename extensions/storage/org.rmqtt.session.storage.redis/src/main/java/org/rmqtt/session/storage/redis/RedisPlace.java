@@ -54,9 +54,9 @@ record RedisPlace(List<RedisAddress> servers, String prefix, int timeoutMillis) 
         if (!Files.exists(file)) {
             Files.writeString(file, UUID.randomUUID().toString());
         }
-        String words = "node " + node + " on " + host() + ", process "
-                + ProcessHandle.current().pid();
-        return new RedisStore.User(Files.readString(file).strip(), words);
+        long process = ProcessHandle.current().pid();
+        return new RedisStore.User(
+                Files.readString(file).strip(), () -> "node " + node + " on " + host() + ", process " + process);
     }
 
     private static String host() {

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,9 +48,13 @@ final class RedisStore implements Closeable {
      * Who uses the keys.
      *
      * @param folder tells data folders apart
-     * @param words for people
+     * @param words for people; it may look the host name up, so only the thread that claims the store calls it
      */
-    record User(String folder, String words) {}
+    record User(String folder, Supplier<String> words) {
+        User(String folder, String words) {
+            this(folder, () -> words);
+        }
+    }
 
     private record Step(long number, List<byte[]> changes, long size) {
         Step(long number, List<byte[]> changes) {
@@ -138,7 +143,8 @@ final class RedisStore implements Closeable {
             link.learnCluster();
         }
         String newName = UUID.randomUUID().toString();
-        Object answer = link.call(script(Scripts.CLAIM, newName, name, user.folder(), user.words()));
+        Object answer = link.call(
+                script(Scripts.CLAIM, newName, name, user.folder(), user.words().get()));
         if (answer instanceof byte[] other) {
             throw new IOException("the prefix " + prefix + " in Redis is in use by " + new String(other, UTF_8)
                     + "; each broker needs its own prefix");
