@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.osgi.service.cm.Configuration;
@@ -25,6 +24,7 @@ import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.embedded.spi.PluginHost;
 import org.slf4j.Logger;
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class ShippedPluginHost implements PluginHost {
     private static final Logger LOG = LoggerFactory.getLogger(ShippedPluginHost.class);
     private static final long START_TIMEOUT_SECONDS = 60;
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final String JOURNAL_COMPONENT = "org.rmqtt.core.broker.JournalComponent";
 
     /** The components through which the core binds the services of plug-ins, as it does in {@code rmqttd}. */
@@ -76,15 +75,25 @@ public final class ShippedPluginHost implements PluginHost {
         registerFrameworkServices();
         CORE_COMPONENTS.forEach(name -> running.push(new Component(name, Map.of(), registry)));
         CompletableFuture<Void> messageStore = whenRegistered(MessageStore.class);
+        // listeners run in order, so the core has made its first attempt to recover when this completes
+        CompletableFuture<Void> journal = whenRegistered(Journal.class);
         settings.forEach((plugin, properties) -> {
             running.push(new Component(plugin.pid(), properties, registry));
-            if (plugin == ShippedPlugin.SESSION_STORAGE && dependents.isEmpty()) {
-                awaitRecovery();
+            if (plugin == ShippedPlugin.SESSION_STORAGE && storesSessionsOnDisk()) {
+                // a recovery has no timeout
+                journal.join();
             } else if (plugin == ShippedPlugin.MESSAGE_STORAGE) {
                 await(plugin.pluginName(), messageStore, () -> "");
             }
             awaitReadiness();
         });
+    }
+
+    /** Redis is a dependent plug-in, and reports its own readiness. */
+    private boolean storesSessionsOnDisk() {
+        return dependents.isEmpty()
+                && registry.services(Condition.class.getName()).stream()
+                        .anyMatch(type -> Boolean.FALSE.equals(type.properties().get("ram")));
     }
 
     private void register(Class<?> type, Object service) {
@@ -129,21 +138,12 @@ public final class ShippedPluginHost implements PluginHost {
         return registered;
     }
 
-    /** The core would retry a journal that has not opened, but the caller of start() can be told. A recovery has no timeout. */
-    private void awaitRecovery() {
-        readiness()
-                .filter(each -> each.getClass().getName().equals(JOURNAL_COMPONENT))
-                .forEach(journal -> {
-                    while (!journal.ready().toCompletableFuture().isDone()
-                            && !Thread.currentThread().isInterrupted()) {
-                        requireHealthy(journal);
-                        LockSupport.parkNanos(POLL_NANOS);
-                    }
-                });
-    }
-
     /** Reads the services anew each time, because one may be registered while another becomes ready. */
     private void awaitReadiness() {
+        // the core would retry a journal that has not opened, but the caller of start() can be told
+        readiness()
+                .filter(each -> each.getClass().getName().equals(JOURNAL_COMPONENT))
+                .forEach(ShippedPluginHost::requireHealthy);
         readiness().forEach(plugin -> await(plugin.plugin(), plugin.ready(), plugin::trouble));
         readiness().forEach(ShippedPluginHost::requireHealthy);
     }
