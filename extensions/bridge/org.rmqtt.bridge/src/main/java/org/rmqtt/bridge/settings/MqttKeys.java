@@ -184,8 +184,8 @@ public final class MqttKeys {
             return !text.contains("@")
                     && ServerUrl.parse(text)
                             .filter(url -> url.scheme().matches("wss?")
-                                    || url.scheme().matches("|tcp|tls|ssl|mqtts?")
-                                            && url.path().length() <= 1)
+                                    || (url.scheme().matches("|tcp|tls|ssl|mqtts?")
+                                            && url.path().length() <= 1))
                             .isPresent();
         }
     }
