@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "هل تريد تشغيل {0} على جميع العقد وإضافة المستخدم {1}؟",
   "Start {0}? If you choose one node, it runs until that node restarts.": "هل تريد تشغيل {0}؟ إذا اخترت عقدة واحدة، فستعمل الإضافة حتى إعادة تشغيل تلك العقدة.",
   "Start {0}? It runs until the node restarts.": "هل تريد تشغيل {0}؟ ستعمل الإضافة حتى إعادة تشغيل العقدة.",
+  "Start {0}?": "هل تريد تشغيل {0}؟",
   "State": "الحالة",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "حالة جميع العقد ومقاييسها وإنذاراتها وإعداداتها وتفريغات خيوطها (thread dumps)، لاستكشاف الأخطاء. لا يحتوي على أسرار أو حمولات.",
   "Status": "رمز الحالة",

@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "সব নোডে {0} চালু করে ইউজার {1} যোগ করবেন?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "{0} চালু করবেন? একটি নোড বেছে নিলে, সেই নোড রিস্টার্ট হওয়া পর্যন্ত এটি চলবে।",
   "Start {0}? It runs until the node restarts.": "{0} চালু করবেন? নোড রিস্টার্ট হওয়া পর্যন্ত এটি চলবে।",
+  "Start {0}?": "{0} চালু করবেন?",
   "State": "অবস্থা",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "সমস্যা সমাধানের জন্য সব নোডের অবস্থা, মেট্রিক, অ্যালার্ম, সেটিংস ও থ্রেড ডাম্প। এতে কোনো সিক্রেট বা পেলোড নেই।",
   "Status": "স্ট্যাটাস",

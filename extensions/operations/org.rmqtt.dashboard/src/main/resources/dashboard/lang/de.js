@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "{0} auf allen Knoten starten und den Benutzer {1} hinzufügen?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "{0} starten? Wenn Sie einen einzelnen Knoten wählen, läuft es bis zu dessen Neustart.",
   "Start {0}? It runs until the node restarts.": "{0} starten? Es läuft bis zum Neustart des Knotens.",
+  "Start {0}?": "{0} starten?",
   "State": "Zustand",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "Zustand, Metriken, Alarme, Einstellungen und Thread-Dumps aller Knoten zur Fehlersuche. Enthält weder Secrets noch Payloads.",
   "Status": "Status",

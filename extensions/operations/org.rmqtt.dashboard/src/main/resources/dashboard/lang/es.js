@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "¿Iniciar {0} en todos los nodos y añadir el usuario {1}?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "¿Iniciar {0}? Si elige un solo nodo, se ejecutará hasta que ese nodo se reinicie.",
   "Start {0}? It runs until the node restarts.": "¿Iniciar {0}? Se ejecutará hasta que el nodo se reinicie.",
+  "Start {0}?": "¿Iniciar {0}?",
   "State": "Estado",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "Estado, métricas, alarmas, configuración y volcados de hilos de todos los nodos, para diagnosticar problemas. No contiene secretos ni payloads.",
   "Status": "Código de estado",

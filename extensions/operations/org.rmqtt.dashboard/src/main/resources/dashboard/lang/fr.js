@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "Démarrer {0} sur tous les nœuds et ajouter l'utilisateur {1} ?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "Démarrer {0} ? Si vous choisissez un seul nœud, il s'exécutera jusqu'au redémarrage de ce nœud.",
   "Start {0}? It runs until the node restarts.": "Démarrer {0} ? Il s'exécutera jusqu'au redémarrage du nœud.",
+  "Start {0}?": "Démarrer {0} ?",
   "State": "État",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "État, métriques, alarmes, paramètres et thread dumps de tous les nœuds, pour le dépannage. L'archive ne contient ni secrets ni payloads.",
   "Status": "Code d'état",

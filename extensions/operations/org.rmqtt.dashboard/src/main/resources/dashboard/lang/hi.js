@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "सभी नोड पर {0} शुरू करें और यूज़र {1} जोड़ें?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "{0} शुरू करें? एक नोड चुनने पर यह उस नोड के रीस्टार्ट होने तक चलेगा।",
   "Start {0}? It runs until the node restarts.": "{0} शुरू करें? यह नोड के रीस्टार्ट होने तक चलेगा।",
+  "Start {0}?": "{0} शुरू करें?",
   "State": "स्थिति",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "समस्या निवारण के लिए सभी नोड की स्थिति, मेट्रिक्स, अलार्म, सेटिंग और थ्रेड डंप। इसमें कोई सीक्रेट या पेलोड नहीं होता।",
   "Status": "स्टेटस",

@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "Avviare {0} su tutti i nodi e aggiungere l'utente {1}?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "Avviare {0}? Se scegli un solo nodo, resterà in esecuzione fino al riavvio di quel nodo.",
   "Start {0}? It runs until the node restarts.": "Avviare {0}? Resterà in esecuzione fino al riavvio del nodo.",
+  "Start {0}?": "Avviare {0}?",
   "State": "Stato",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "Stato, metriche, allarmi, impostazioni e thread dump di tutti i nodi, per la risoluzione dei problemi. L'archivio non contiene segreti né payload.",
   "Status": "Codice di stato",

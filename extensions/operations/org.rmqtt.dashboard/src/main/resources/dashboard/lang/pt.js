@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "Iniciar {0} em todos os nós e adicionar o usuário {1}?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "Iniciar {0}? Se você escolher um único nó, o plugin ficará em execução até esse nó reiniciar.",
   "Start {0}? It runs until the node restarts.": "Iniciar {0}? Ele ficará em execução até o nó reiniciar.",
+  "Start {0}?": "Iniciar {0}?",
   "State": "Estado",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "Estado, métricas, alarmes, configurações e thread dumps de todos os nós, para diagnosticar problemas. Não contém segredos nem payloads.",
   "Status": "Status",

@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "Запустить {0} на всех узлах и добавить пользователя {1}?",
   "Start {0}? If you choose one node, it runs until that node restarts.": "Запустить {0}? Если выбрать один узел, плагин будет работать до перезапуска этого узла.",
   "Start {0}? It runs until the node restarts.": "Запустить {0}? Плагин будет работать до перезапуска узла.",
+  "Start {0}?": "Запустить {0}?",
   "State": "Состояние",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "Состояние, метрики, оповещения, настройки и дампы потоков всех узлов для диагностики. Не содержит секретов и полезной нагрузки сообщений.",
   "Status": "Статус",

@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "要在所有節點上啟動 {0} 並新增使用者 {1} 嗎？",
   "Start {0}? If you choose one node, it runs until that node restarts.": "要啟動 {0} 嗎？若只選擇一個節點，它會執行到該節點重新啟動為止。",
   "Start {0}? It runs until the node restarts.": "要啟動 {0} 嗎？它會執行到節點重新啟動為止。",
+  "Start {0}?": "要啟動 {0} 嗎？",
   "State": "狀態",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "所有節點的狀態、指標、警報、設定與執行緒傾印，供疑難排解使用。不含機密資訊或酬載。",
   "Status": "狀態碼",

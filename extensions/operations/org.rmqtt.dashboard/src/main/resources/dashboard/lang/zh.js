@@ -294,6 +294,7 @@ export const ui = {
   "Start {0} on all nodes and add the user {1}?": "在所有节点上启动 {0} 并添加用户 {1}？",
   "Start {0}? If you choose one node, it runs until that node restarts.": "启动 {0}？若只选择一个节点，则在该节点重启前有效。",
   "Start {0}? It runs until the node restarts.": "启动 {0}？节点重启前有效。",
+  "Start {0}?": "启动 {0}？",
   "State": "状态",
   "State, metrics, alarms, settings and thread dumps of all nodes, for troubleshooting. It contains no secrets or payloads.": "所有节点的状态、指标、告警、配置和线程，供排查问题使用。不含密钥和消息内容。",
   "Status": "状态码",

@@ -34,7 +34,9 @@ function buttons(name, places, isCluster) {
     return nodes.length > 0 && button(verb, () => ask(question, verb, act, nodeChoice(nodes, isCluster)));
   };
   const there = where("ACTIVE", "STOPPED", "FAILED");
-  const start = isCluster ? "Start {0}? If you choose one node, it runs until that node restarts." : "Start {0}? It runs until the node restarts.";
+  const untilRestart = isCluster ? "Start {0}? If you choose one node, it runs until that node restarts." : "Start {0}? It runs until the node restarts.";
+  // a security plug-in starts again after a restart
+  const start = /^rmqtt-(auth-.*|acl|ban|tenants)$/.test(name) ? "Start {0}?" : untilRestart;
   return actions(
     turn("Start", [t(start, name), name.startsWith("rmqtt-auth-") && t("Connected clients that it does not accept are disconnected.")].filter(Boolean).join(" "), "load", where("STOPPED")),
     name !== "rmqtt-http-api" && turn("Stop", t("Stop {0}? Clients stay connected.", name), "unload", where("ACTIVE", "FAILED")),

@@ -405,12 +405,21 @@ public final class HttpApi implements ConfigurationListener {
         openOrClose();
     }
 
-    private synchronized void openOrClose() {
-        if (closed) {
+    /** Another host name than localhost is resolved on the executor, because an activation must not wait for DNS. */
+    private void openOrClose() {
+        String host = host();
+        if (tokens.areRequired() || host.matches("localhost|127(\\.\\d+){3}")) {
+            openOrClose(host, true);
+        } else {
+            executor.execute(() -> openOrClose(host, isLoopback(host)));
+        }
+    }
+
+    private synchronized void openOrClose(String host, boolean isProtected) {
+        if (closed || !host.equals(host())) {
             return;
         }
-        String host = host();
-        if (!tokens.areRequired() && !isLoopback(host)) {
+        if (!isProtected && !tokens.areRequired()) {
             close();
             LOG.error(
                     "HTTP API not started: http_laddr is {}, which is not a loopback address, and"
