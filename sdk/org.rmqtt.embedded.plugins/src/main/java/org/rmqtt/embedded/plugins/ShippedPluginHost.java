@@ -24,6 +24,7 @@ import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.embedded.spi.PluginHost;
 import org.slf4j.Logger;
@@ -74,13 +75,25 @@ public final class ShippedPluginHost implements PluginHost {
         registerFrameworkServices();
         CORE_COMPONENTS.forEach(name -> running.push(new Component(name, Map.of(), registry)));
         CompletableFuture<Void> messageStore = whenRegistered(MessageStore.class);
+        // listeners run in order, so the core has made its first attempt to recover when this completes
+        CompletableFuture<Void> journal = whenRegistered(Journal.class);
         settings.forEach((plugin, properties) -> {
             running.push(new Component(plugin.pid(), properties, registry));
-            if (plugin == ShippedPlugin.MESSAGE_STORAGE) {
+            if (plugin == ShippedPlugin.SESSION_STORAGE && storesSessionsOnDisk()) {
+                // a recovery has no timeout
+                journal.join();
+            } else if (plugin == ShippedPlugin.MESSAGE_STORAGE) {
                 await(plugin.pluginName(), messageStore, () -> "");
             }
             awaitReadiness();
         });
+    }
+
+    /** Redis is a dependent plug-in, and reports its own readiness. */
+    private boolean storesSessionsOnDisk() {
+        return dependents.isEmpty()
+                && registry.services(Condition.class.getName()).stream()
+                        .anyMatch(type -> Boolean.FALSE.equals(type.properties().get("ram")));
     }
 
     private void register(Class<?> type, Object service) {
