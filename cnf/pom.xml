@@ -57,7 +57,6 @@
     <felix.scr.version>2.2.18</felix.scr.version>
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
     <felix.metatype.version>1.2.4</felix.metatype.version>
-    <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <felix.log.version>1.3.0</felix.log.version>
     <felix.inventory.version>2.0.0</felix.inventory.version>
     <felix.http.jetty12.version>2.0.8</felix.http.jetty12.version>

@@ -56,8 +56,6 @@ final class Installation {
     /** A plug-in with this one starts before clients can connect, so it is installed with what they need. */
     private static final String FIRST_HEADER = "RMQTT-First";
 
-    private static final String FILE_INSTALL = "org.apache.felix.fileinstall";
-
     private final BundleContext context;
     private final Path store;
     private final boolean hotDeployment;
@@ -165,10 +163,7 @@ final class Installation {
 
     private void start(List<Bundle> installed) throws BundleException {
         for (Bundle bundle : installed) {
-            // without a folder of its own FileInstall would watch the working directory, and pack its folders into jars
-            if (hotDeployment || !FILE_INSTALL.equals(bundle.getSymbolicName())) {
-                startUnlessPlugin(bundle);
-            }
+            startUnlessPlugin(bundle);
         }
     }
 

@@ -1,43 +1,42 @@
 package org.rmqtt.shell;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
-import org.apache.felix.service.command.CommandSession;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.apache.felix.service.command.Descriptor;
-import org.apache.felix.service.command.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.rmqtt.support.jar.BundleUpdater;
 
-/** Wraps Gogo's {@code update}, which returns its errors as text, so that the shell would exit with 0. */
+/** Replaces Gogo's {@code update}, which neither verifies the jar nor waits for the result. */
 @Component(
         name = "org.rmqtt.shell.update",
         service = UpdateCommand.class,
         property = {"osgi.command.scope=rmqtt", "osgi.command.function=update"})
 public final class UpdateCommand {
-    private static final int MAX_ATTEMPTS = 5;
+    /** A bundle sets its own start timeout; this only frees the session. */
+    private static final long TIMEOUT_MINUTES = 10;
 
-    /** Felix aborts an update to avoid a deadlock if another thread resolves the bundle meanwhile, and may leave it stopped. */
-    private static final String LOCK_CONFLICT = "global lock";
+    private final BundleUpdater updater;
 
-    /** Returns when the bundle has restarted. */
+    /** For this node's bundles. */
+    @Activate
+    public UpdateCommand(@Reference BundleUpdater updater) {
+        this.updater = updater;
+    }
+
+    /** Returns when the bundle has restarted, or fails when it has been rolled back. */
     @Descriptor("update BUNDLE [URL]: updates a bundle from its original location, or from a URL")
-    public void update(CommandSession session, Bundle bundle, String... location) throws Exception {
-        List<Object> arguments =
-                Stream.concat(Stream.<Object>of(bundle), Stream.of(location)).toList();
-        boolean wasActive = bundle.getState() == Bundle.ACTIVE;
-        for (int attempt = 1; ; attempt++) {
-            Object error = ((Function) session.get("felix:update")).execute(session, new ArrayList<>(arguments));
-            if (error == null) {
-                break;
-            }
-            if (attempt == MAX_ATTEMPTS || !error.toString().contains(LOCK_CONFLICT)) {
-                throw new BundleException(error.toString().strip());
-            }
+    public void update(Bundle bundle, String... location) throws Exception {
+        if (location.length > 1) {
+            throw new UsageException("usage: update BUNDLE [URL]");
         }
-        if (wasActive && bundle.getState() != Bundle.ACTIVE) {
-            bundle.start(Bundle.START_TRANSIENT);
+        Optional<String> failure = updater.update(bundle.getBundleId(), location.length == 0 ? null : location[0])
+                .get(TIMEOUT_MINUTES, TimeUnit.MINUTES);
+        if (failure.isPresent()) {
+            throw new BundleException("failed to update " + bundle.getSymbolicName() + ": " + failure.get());
         }
     }
 }

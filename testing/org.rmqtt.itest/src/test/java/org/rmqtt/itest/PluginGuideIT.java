@@ -2,6 +2,7 @@ package org.rmqtt.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,7 +116,8 @@ class PluginGuideIT {
         public class Pool {
             public Pool() {
                 int size = new redis.clients.jedis.ConnectionPoolConfig().getMaxTotal();
-                org.slf4j.LoggerFactory.getLogger(Pool.class).warn("Pool size: {}", size);
+                long providers = java.util.ServiceLoader.load(com.fasterxml.jackson.core.JsonFactory.class).stream().count();
+                org.slf4j.LoggerFactory.getLogger(Pool.class).warn("Pool size: {}, providers: {}", size, providers);
             }
         }
         """);
@@ -123,7 +125,9 @@ class PluginGuideIT {
             String withJedis = Files.readString(pom)
                     .replace(
                             "<!-- Add your",
-                            "<dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>"
+                            "<dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>"
+                                    + new JsonFactory().version() + "</version></dependency>"
+                                    + "<dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>"
                                     + System.getProperty("rmqtt.jedis.version") + "</version>SCOPE</dependency><!--");
             Files.writeString(pom, withJedis.replace("SCOPE", "<scope>provided</scope>"));
             assertThat(terminal.run("cd pool && mvn package -Dmaven.test.skip"))
@@ -134,8 +138,8 @@ class PluginGuideIT {
             Files.writeString(
                     directory.resolve("rmqtt.toml"),
                     "listener.tcp.a.addr = '127.0.0.1:0'\nhttp.laddr = '127.0.0.1:0'\n");
-            terminal.startServer(
-                    new Step("\"$RMQTTD\" --data-dir data --plugins-dir pool/target", List.of("...Pool size: 8")));
+            terminal.startServer(new Step(
+                    "\"$RMQTTD\" --data-dir data --plugins-dir pool/target", List.of("...Pool size: 8, providers: 1")));
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.support.jar.DeploymentStore;
 
 /**
  * The keys that the core and plug-ins declare with the header {@value MoreKeys#HEADER}, whether they are shipped or in the plug-in directory.
@@ -48,13 +49,17 @@ public final class PluginCatalog {
     private Map<String, Section> main;
 
     PluginCatalog(Stream<BundleJar> bundles, String pluginsDir) {
+        this(bundles, pluginsDir, null);
+    }
+
+    private PluginCatalog(Stream<BundleJar> bundles, String pluginsDir, DeploymentStore store) {
         List<BundleJar> all = bundles.filter(jar -> jar.name().endsWith(".jar")).toList();
         Predicate<BundleJar> isOurs =
                 jar -> jar.name().startsWith(OURS) && !jar.name().startsWith(LIBRARIES);
         jars = all.stream().filter(isOurs).toList();
         libraries = new Libraries(
                 jars, new SharedLibraries(all.stream().filter(isOurs.negate()).toList()));
-        deployed = new DeployedJars(pluginsDir, libraries);
+        deployed = new DeployedJars(pluginsDir, store, libraries);
         deployed.refresh();
     }
 
@@ -63,7 +68,11 @@ public final class PluginCatalog {
         String[] names = folder == null ? null : new File(folder).list();
         return new PluginCatalog(
                 Stream.ofNullable(names).flatMap(Stream::of).map(name -> new BundleJar.Unpacked(Path.of(folder, name))),
-                pluginsDir);
+                pluginsDir,
+                // the launcher unpacks the bundles into the data directory
+                folder == null || pluginsDir == null
+                        ? null
+                        : new DeploymentStore(Path.of(folder).toAbsolutePath().getParent()));
     }
 
     /** The same for shipped bundles that are resources of a class loader. */

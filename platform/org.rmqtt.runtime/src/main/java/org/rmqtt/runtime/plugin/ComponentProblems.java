@@ -26,7 +26,8 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.KeyCatalog;
 
 /** Explains why the components of a started bundle do not run. Any thread. */
-record ComponentProblems(BundleContext context, ServiceComponentRuntime components, ConfigurationAdmin configurations) {
+public record ComponentProblems(
+        BundleContext context, ServiceComponentRuntime components, ConfigurationAdmin configurations) {
     private static final String CAUSED_BY = "Caused by: ";
     private static final Pattern WRAPPER = Pattern.compile(
             "[\\w.]+\\.(InvocationTargetException|ExceptionInInitializerError|ComponentException)\\b.*");
@@ -70,6 +71,37 @@ record ComponentProblems(BundleContext context, ServiceComponentRuntime componen
         return problems.stream().distinct().collect(Collectors.joining("; "));
     }
 
+    /** Why a component has failed to activate, or cannot be loaded; empty if none has. */
+    public String failures(Bundle bundle) {
+        Collection<ComponentDescriptionDTO> all = components.getComponentDescriptionDTOs(bundle);
+        String declared = bundle.getHeaders("").get("Service-Component");
+        if (all.isEmpty() && declared != null && !declared.isBlank() && !declared.contains("*")) {
+            return "no valid component description in " + declared;
+        }
+        for (ComponentDescriptionDTO description : all) {
+            for (ComponentConfigurationDTO component : components.getComponentConfigurationDTOs(description)) {
+                if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
+                    return description.name + " failed: " + cause(component.failure);
+                } else if (component.state != ComponentConfigurationDTO.ACTIVE) {
+                    try {
+                        // SCR only logs this failure
+                        bundle.loadClass(description.implementationClass);
+                    } catch (ClassNotFoundException | LinkageError e) {
+                        return description.name + " failed: " + cause(e.toString());
+                    }
+                }
+            }
+        }
+        return "";
+    }
+
+    /** Which service or configuration the only plug-in of a bundle lacks; empty if none. Other bundles have idle components by design. */
+    public String unsatisfied(Bundle bundle) {
+        int plugins = Plugins.names(bundle).size();
+        boolean isDeployed = new Deployments(context).has(bundle);
+        return plugins == 1 || (plugins == 0 && isDeployed) ? of(Plugins.mainName(bundle), bundle, "", isDeployed) : "";
+    }
+
     /** The plug-in's condition is registered, but SCR may still be binding it on another thread. */
     private static boolean isBeingSwitchedOn(String plugin, ComponentConfigurationDTO component) {
         return Arrays.stream(component.unsatisfiedReferences).allMatch(reference -> String.valueOf(reference.target)
@@ -77,7 +109,7 @@ record ComponentProblems(BundleContext context, ServiceComponentRuntime componen
     }
 
     /** The first exception of a stack trace that is not a mere wrapper. */
-    static String cause(String trace) {
+    public static String cause(String trace) {
         List<String> lines = String.valueOf(trace).lines().toList();
         List<String> causes = Stream.concat(
                         lines.stream().limit(1),

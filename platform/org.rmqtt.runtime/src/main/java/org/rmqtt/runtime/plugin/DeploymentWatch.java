@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs one line for each deployed bundle that does not run, and another one when the reason changes. Nothing reports these failures:
- * File Install starts the bundles, and components start by themselves. A failure counts once two checks in a row have seen it.
+ * Logs one line for each deployed bundle that does not run, and another one when the reason changes.
+ * A failure counts once two checks in a row have seen it.
  */
 final class DeploymentWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentWatch.class);
@@ -93,8 +93,8 @@ final class DeploymentWatch {
     }
 
     /**
-     * File Install discards the exception of an activator, and the resolver's explanation of a conflict. The only way to get them is to
-     * start the bundle once more. That also completes an update that Felix aborted because another thread was resolving the bundle.
+     * The framework gives the exception of an activator, and the resolver's explanation of a conflict, only to the caller of start. So a
+     * bundle is started once more. That also completes an update that Felix aborted because another thread was resolving the bundle.
      */
     private void tryIdleBundles() {
         updated.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
@@ -109,6 +109,11 @@ final class DeploymentWatch {
                 .filter(bundle -> plugins.whyInactive(bundle).isEmpty())
                 .map(Revision::new)
                 .collect(Collectors.toSet());
+        if (deployments.isUpdating()) {
+            // the deployer starts them itself, and can recover if that hangs
+            previouslyIdle = Set.of();
+            return;
+        }
         idle.stream()
                 .filter(revision -> previouslyIdle.contains(revision) && tried.add(revision))
                 .forEach(revision -> plugins.tryToStart(revision.bundle()));

@@ -1,64 +1,48 @@
 package org.rmqtt.runtime.plugin;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
 import org.rmqtt.api.broker.PluginView;
 
 /** What an operator has added to the shipped bundles. Any thread. */
-record Deployments(BundleContext context) {
+public record Deployments(BundleContext context) {
     /** The launcher installs its bundles by reference. Without the launcher, every bundle counts as shipped. */
-    boolean has(Bundle bundle) {
+    public boolean has(Bundle bundle) {
         return context.getProperty("rmqtt.bundles.dir") != null
                 && bundle.getBundleId() != Constants.SYSTEM_BUNDLE_ID
                 && bundle.getSymbolicName() != null
                 && !bundle.getLocation().startsWith("reference:");
     }
 
-    List<Bundle> bundles() {
+    /** The bundles that are not shipped. */
+    public List<Bundle> bundles() {
         return Arrays.stream(context.getBundles()).filter(this::has).toList();
     }
 
-    /** The jars in the --plugins-dir directory that are not bundles, by file name. File Install skips them without a word. */
+    /** The jars that were rejected or rolled back, by file name. */
     List<PluginView> ignoredJars() {
-        String directory = context.getProperty("felix.fileinstall.dir");
-        if (directory == null) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(Path.of(directory))) {
-            return files.filter(file -> file.toString().endsWith(".jar") && Files.isRegularFile(file))
-                    .filter(file ->
-                            context.getBundle(file.toFile().toURI().normalize().toString()) == null)
-                    .flatMap(file -> defect(file).stream()
-                            .map(defect ->
-                                    new PluginView(file.getFileName().toString(), "", PluginView.State.FAILED, defect)))
-                    .toList();
-        } catch (IOException | UncheckedIOException e) {
-            // File Install reports a directory that it cannot read
-            return List.of();
-        }
+        return ask(UpdateStatus::rejections, List.of());
     }
 
-    private static Optional<String> defect(Path file) {
-        try (JarFile jar = new JarFile(file.toFile(), false)) {
-            Manifest manifest = jar.getManifest();
-            return manifest != null && manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME) != null
-                    ? Optional.empty()
-                    : Optional.of("not an OSGi bundle: the manifest has no Bundle-SymbolicName");
-        } catch (IOException e) {
-            // with the size, the explanation changes while the file is being copied, and is not logged
-            return Optional.of(
-                    "not a valid jar: " + e.getMessage() + " (" + file.toFile().length() + " bytes)");
+    boolean isUpdating() {
+        return ask(UpdateStatus::isBusy, false);
+    }
+
+    private <T> T ask(Function<UpdateStatus, T> question, T absent) {
+        ServiceReference<UpdateStatus> reference = context.getServiceReference(UpdateStatus.class);
+        UpdateStatus status = reference == null ? null : context.getService(reference);
+        if (status == null) {
+            return absent;
+        }
+        try {
+            return question.apply(status);
+        } finally {
+            context.ungetService(reference);
         }
     }
 }

@@ -20,11 +20,11 @@ import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /** Explains why a bundle does not resolve, without trying to resolve it. Any thread. */
-record MissingRequirements(BundleContext context) {
+public record MissingRequirements(BundleContext context) {
     private static final int MAX_LISTED = 5;
 
     /** The mandatory requirements that nothing satisfies, in one line; empty if there is none. */
-    String of(Bundle bundle) {
+    public String of(Bundle bundle) {
         List<String> missing = find(bundle, new HashSet<>());
         return missing.size() <= MAX_LISTED
                 ? String.join("; ", missing)

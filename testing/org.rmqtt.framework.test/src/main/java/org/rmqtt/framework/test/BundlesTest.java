@@ -27,7 +27,6 @@ class BundlesTest {
                 "org.rmqtt.plugin.template",
                 "org.apache.felix.webconsole",
                 "org.apache.felix.http.jetty12",
-                "org.apache.felix.fileinstall",
                 "org.apache.felix.metatype"
             })
     void connectionsSessionsAndRetainedMessagesSurviveTheRestartOf(String name) throws Exception {

@@ -230,7 +230,7 @@ class JarUploadIT {
                     .click("//button[.='Upload a jar']")
                     .type("//dialog//input[@type='file']", broken.toString())
                     .click("//dialog//button[.='Upload']")
-                    .awaitText("missing package com.absent")
+                    .awaitText("missing package com.absent; version 1.0.0 stays in use")
                     .size(1440, 2000)
                     .picture("jars");
 

@@ -139,7 +139,7 @@ class SwapIT {
             traffic.awaitProgress("reconfiguring " + name);
         }
         if (plan.bundle() != null) {
-            // as File Install does: until a refresh, the bundles that import from it hold on to its old revision
+            // until a refresh, the bundles that import from it hold on to its old revision
             shell(broker, "update " + plan.bundle());
             shell(broker, "refresh");
             awaitState(name, "ACTIVE");

@@ -11,17 +11,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.jar.Attributes;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import java.util.regex.Pattern;
-import java.util.zip.ZipException;
-import org.osgi.framework.Constants;
 import org.osgi.framework.Version;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Audit;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.support.jar.BundleFile;
+import org.rmqtt.support.jar.InvalidJarException;
 
 /**
  * A jar file that is an OSGi bundle.
@@ -33,21 +30,22 @@ record BundleJar(Path file, String bundle, String version, List<String> plugins,
     private static final Pattern SYMBOLIC_NAME = Pattern.compile("(?=.{1,200}$)[\\w-]+(\\.[\\w-]+)*");
 
     /**
-     * Reads the manifest and hashes the file.
+     * Verifies and hashes the file.
      *
      * @throws ApiException with status 400 if the file is not a bundle
      */
     static BundleJar read(Path file) throws IOException {
-        Attributes headers = headers(file);
-        String name = headers.getValue(Constants.BUNDLE_SYMBOLICNAME);
-        if (name == null) {
-            throw ApiException.bad("not an OSGi bundle: the manifest has no Bundle-SymbolicName");
+        BundleFile jar;
+        try {
+            jar = BundleFile.verify(file);
+        } catch (InvalidJarException e) {
+            throw ApiException.bad(String.valueOf(e.getMessage()));
         }
         return new BundleJar(
                 file,
-                checkedName(name.split(";", 2)[0].strip()),
-                version(headers.getValue(Constants.BUNDLE_VERSION)),
-                pluginNames(headers.getValue(PluginRegistry.HEADER)),
+                checkedName(jar.symbolicName()),
+                version(jar.version()),
+                pluginNames(jar.headers().getValue(PluginRegistry.HEADER)),
                 Files.size(file),
                 sha256(file));
     }
@@ -61,21 +59,6 @@ record BundleJar(Path file, String bundle, String version, List<String> plugins,
 
     static List<String> pluginNames(String header) {
         return header == null ? List.of() : List.of(header.strip().split("\\s*,\\s*"));
-    }
-
-    private static Attributes headers(Path file) throws IOException {
-        JarFile jar;
-        try {
-            jar = new JarFile(file.toFile(), false);
-        } catch (ZipException e) {
-            throw ApiException.bad("not a valid jar: " + e.getMessage());
-        }
-        try (jar) {
-            Manifest manifest = jar.getManifest();
-            return manifest == null ? new Attributes() : manifest.getMainAttributes();
-        } catch (IOException e) {
-            throw ApiException.bad("not a valid jar: " + e.getMessage());
-        }
     }
 
     private static String version(String header) {

@@ -22,6 +22,7 @@ import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.NodeQueries;
+import org.rmqtt.support.jar.DeploymentStore;
 
 /** The endpoints below {@code /jars}. A change blocks the HTTP server's thread, and a node serves one at a time. */
 public final class JarEndpoints {
@@ -43,7 +44,8 @@ public final class JarEndpoints {
     public JarEndpoints(BundleContext context, ConfigurationAdmin configurations, NodeQueries queries, Path directory) {
         this.queries = queries;
         policy = new UploadPolicy(context, configurations);
-        store = new JarStore(policy.directory(), directory);
+        store = new JarStore(
+                policy.directory(), directory, new DeploymentStore(Path.of(context.getProperty("rmqtt.data.dir"))));
         received = directory.resolve("upload.tmp");
     }
 

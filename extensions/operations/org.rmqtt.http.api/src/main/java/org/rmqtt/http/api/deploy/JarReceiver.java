@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * BEGIN     reserves the node; without a SHA-256, the change removes the jar
- * CHUNK     appends to the staged file, which File Install ignores
+ * CHUNK     appends to the staged file, which is not deployed under that name
  * PREPARE   verifies and syncs that file
  * COMMIT    renames it, or removes the jar, and releases the node
  * ABORT     releases the node at any step

@@ -13,14 +13,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.api.config.WholeFile;
 import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.support.jar.DeploymentStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The jars that this node deploys, and for each bundle the jar that it had before. Thread-safe; blocks. */
+/**
+ * The jars that this node deploys, and for each bundle the jar that it had before. A file that the runtime has rejected counts as the
+ * stored jar that runs in its place. Thread-safe; blocks.
+ */
 final class JarStore {
     /** The limit of the deployed jars, and also of the previous ones. */
     static final int MAX_JARS = 64;
@@ -33,27 +38,37 @@ final class JarStore {
     /** A directory of jars. A file is hashed again only after it has changed. */
     private static final class JarDirectory {
         private final Path directory;
+        private final UnaryOperator<Path> content;
         private Map<Stamp, Optional<BundleJar>> known = Map.of();
 
         private record Stamp(Path file, Object key, long bytes, FileTime modified) {}
 
-        JarDirectory(Path directory) {
+        JarDirectory(Path directory, UnaryOperator<Path> content) {
+            this.content = content;
             this.directory = directory;
         }
 
         List<BundleJar> jars() throws IOException {
+            return List.copyOf(byFile().values());
+        }
+
+        private Map<Path, BundleJar> byFile() throws IOException {
             Map<Stamp, Optional<BundleJar>> now = new HashMap<>();
-            for (Path file : files()) {
+            Map<Path, BundleJar> jars = new HashMap<>();
+            for (Path listed : files()) {
+                Path file = content.apply(listed);
                 try {
                     BasicFileAttributes status = Files.readAttributes(file, BasicFileAttributes.class);
                     Stamp stamp = new Stamp(file, status.fileKey(), status.size(), status.lastModifiedTime());
-                    now.put(stamp, known.containsKey(stamp) ? known.get(stamp) : read(file));
+                    Optional<BundleJar> jar = known.containsKey(stamp) ? known.get(stamp) : read(file);
+                    now.put(stamp, jar);
+                    jar.ifPresent(found -> jars.put(listed, found));
                 } catch (NoSuchFileException e) {
                     LOG.debug("{} was deleted while it was read", file);
                 }
             }
             known = now;
-            return now.values().stream().flatMap(Optional::stream).toList();
+            return jars;
         }
 
         List<Path> files() throws IOException {
@@ -76,8 +91,14 @@ final class JarStore {
         }
 
         Optional<BundleJar> find(String bundle) throws IOException {
-            List<BundleJar> found =
-                    jars().stream().filter(jar -> jar.bundle().equals(bundle)).toList();
+            return entry(bundle).map(Map.Entry::getValue);
+        }
+
+        /** The file of a bundle in this directory, with its content. */
+        Optional<Map.Entry<Path, BundleJar>> entry(String bundle) throws IOException {
+            List<Map.Entry<Path, BundleJar>> found = byFile().entrySet().stream()
+                    .filter(each -> each.getValue().bundle().equals(bundle))
+                    .toList();
             if (found.size() > 1) {
                 throw new ApiException(409, directory + " has several jars of " + bundle + "; delete all but one");
             }
@@ -86,9 +107,12 @@ final class JarStore {
     }
 
     /** The directory of the deployed jars is null if the node has none. */
-    JarStore(Path deployedDirectory, Path previousDirectory) {
-        deployed = new JarDirectory(deployedDirectory);
-        previous = new JarDirectory(previousDirectory);
+    JarStore(Path deployedDirectory, Path previousDirectory, DeploymentStore store) {
+        deployed = new JarDirectory(deployedDirectory, file -> store.skipped(file)
+                .filter(skipped -> !skipped.substitute().isEmpty())
+                .map(skipped -> store.jar(skipped.substitute()))
+                .orElse(file));
+        previous = new JarDirectory(previousDirectory, UnaryOperator.identity());
     }
 
     synchronized List<BundleJar> deployed() throws IOException {
@@ -113,9 +137,9 @@ final class JarStore {
      * @throws ApiException with status 409 if there can be none
      */
     synchronized Path target(String bundle) throws IOException {
-        Optional<BundleJar> current = deployed.find(bundle);
+        Optional<Map.Entry<Path, BundleJar>> current = deployed.entry(bundle);
         if (current.isPresent()) {
-            return current.get().file();
+            return current.get().getKey();
         }
         Path file = deployed.directory.resolve(bundle + ".jar");
         if (Files.exists(file)) {
@@ -135,11 +159,12 @@ final class JarStore {
      */
     synchronized boolean deploy(BundleJar staged) throws IOException {
         Optional<BundleJar> current = deployed.find(staged.bundle());
-        if (current.isPresent() && current.get().sha256().equals(staged.sha256())) {
+        boolean isSame = current.isPresent() && current.get().sha256().equals(staged.sha256());
+        Path target = target(staged.bundle());
+        if (isSame && current.get().file().equals(target)) {
             return false;
         }
-        Path target = target(staged.bundle());
-        if (current.isPresent()) {
+        if (current.isPresent() && !isSame) {
             saveAsPrevious(current.get());
         }
         WholeFile.exchange(staged.file(), target);
@@ -151,7 +176,7 @@ final class JarStore {
         Optional<BundleJar> current = deployed.find(bundle);
         if (current.isPresent()) {
             saveAsPrevious(current.get());
-            Files.delete(current.get().file());
+            Files.delete(target(bundle));
         }
         return current.isPresent();
     }
