@@ -20,8 +20,7 @@ public final class DeployActivator implements BundleActivator {
         Deployer made = new Deployer(context);
         deployer = made;
         made.start();
-        context.registerService(
-                new String[] {BundleUpdater.class.getName(), UpdateStatus.class.getName()}, made, null);
+        context.registerService(new String[] {BundleUpdater.class.getName(), UpdateStatus.class.getName()}, made, null);
     }
 
     @Override

@@ -10,16 +10,21 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -308,22 +313,36 @@ class PluginUpdateIT {
         awaitRejections(Map.of());
     }
 
+    /** On the class path, Jackson is part of a much larger jar. */
+    private static byte[] jackson() throws Exception {
+        TestBundle library = new TestBundle();
+        for (Class<?> type : List.of(ObjectMapper.class, JsonFactory.class, JsonProperty.class)) {
+            URL source = type.getProtectionDomain().getCodeSource().getLocation();
+            String prefix = type.getPackageName().replace('.', '/');
+            try (JarFile jar = new JarFile(new File(source.toURI()))) {
+                for (JarEntry entry : Collections.list(jar.entries())) {
+                    if (entry.getName().startsWith(prefix)) {
+                        library.entry(entry.getName(), jar.getInputStream(entry).readAllBytes());
+                    }
+                }
+            }
+        }
+        return library.bytes();
+    }
+
     @Test
     @Order(3)
     void eachRevisionFindsItsOwnServiceProviders() throws Exception {
+        byte[] jackson = jackson();
         for (String version : List.of("1.0.0", "2.0.0")) {
             TestBundle bundle = plugin("jackson", version)
                     .header("Import-Package", "org.osgi.framework")
                     .header("DynamicImport-Package", "javax.*, org.w3c.*")
-                    .header("Bundle-ClassPath", "., ObjectMapper.jar, JsonFactory.jar, JsonProperty.jar")
+                    .header("Bundle-ClassPath", "., jackson.jar")
+                    .entry("jackson.jar", jackson)
                     .entry("META-INF/services/com.fasterxml.jackson.databind.Module", VersionModule.class.getName())
                     .type(VersionModule.class)
                     .component(JacksonUser.class, "", "");
-            for (Class<?> type : List.of(ObjectMapper.class, JsonFactory.class, JsonProperty.class)) {
-                Path library = Path.of(
-                        type.getProtectionDomain().getCodeSource().getLocation().toURI());
-                bundle.entry(type.getSimpleName() + ".jar", Files.readAllBytes(library));
-            }
             int mark = broker.mark();
             write("jackson", bundle);
 
