@@ -236,6 +236,7 @@ class JarUploadIT {
 
             browser.click("//tr[contains(.,'org.rmqtt.page')]//button[.='Roll back']")
                     .click("//dialog//button[.='Roll back']");
+            first.await("/plugins", answer -> !answer.text().contains("com.absent"));
             awaitRunning("rmqtt-page", "1.0.0");
 
             browser.click("//tr[contains(.,'org.rmqtt.page')]//button[.='Remove']")
