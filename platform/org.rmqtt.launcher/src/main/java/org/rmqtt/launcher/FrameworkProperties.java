@@ -24,7 +24,8 @@ final class FrameworkProperties {
         properties.put("ds.showtrace", "false");
         http(properties);
         if (directories.pluginsDir() != null) {
-            hotDeployment(properties, directories);
+            // the name dates from Felix File Install, and plug-ins may read it
+            properties.put("felix.fileinstall.dir", directories.pluginsDir().toString());
         }
         properties.put("rmqtt.version", Version.text());
         properties.put("rmqtt.data.dir", directories.dataDir().toString());
@@ -54,21 +55,5 @@ final class FrameworkProperties {
         properties.put("org.apache.felix.http.host", "127.0.0.1");
         properties.put("org.apache.felix.http.enable", "false");
         properties.put("felix.webconsole.security.providers", "org.rmqtt.console");
-    }
-
-    private static void hotDeployment(Map<String, String> properties, NodeDirectories directories) {
-        properties.put("felix.fileinstall.dir", directories.pluginsDir().toString());
-        properties.put(
-                "felix.fileinstall.tmpdir",
-                directories.dataDir().resolve("fileinstall").toString());
-        properties.put("felix.fileinstall.poll", "500");
-        properties.put("felix.fileinstall.noInitialDelay", "true");
-        properties.put("felix.fileinstall.filter", ".*\\.jar");
-        properties.put("felix.fileinstall.enableConfigSave", "false");
-        properties.put("felix.fileinstall.log.level", "1");
-        properties.put("felix.fileinstall.bundles.new.start", "true");
-        // if true, FileInstall starts a stopped plug-in again whenever another bundle resolves
-        properties.put("felix.fileinstall.bundles.startTransient", "false");
-        properties.put("felix.fileinstall.start.level", "0");
     }
 }

@@ -225,13 +225,13 @@ class ArchitectureIT {
     }
 
     @Test
-    void theConfigurationBundleDependsOnTheApiAndTomlSupportOnly() {
+    void theConfigurationBundleDependsOnTheApiAndSupportOnly() {
         noClasses()
                 .that()
                 .resideInAPackage("org.rmqtt.config..")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("org\\.rmqtt\\.(?!(api|config|support.toml)\\.).*")
+                .haveNameMatching("org\\.rmqtt\\.(?!(api|config|support.toml|support.jar)\\.).*")
                 .check(ALL);
     }
 
@@ -279,7 +279,7 @@ class ArchitectureIT {
         "core.., state|wire",
         "cluster.grpc.., ''",
         "cluster.raft.., support.file|lib.ratis",
-        "http.api.., ''",
+        "http.api.., support.jar",
         "message.storage.., session.storage|wire",
         "bridge, bridge.settings|expression",
         "bridge.settings, expression"

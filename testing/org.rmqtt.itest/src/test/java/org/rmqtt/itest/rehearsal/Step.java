@@ -38,6 +38,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("rotate-certificate", 2, any -> true, false, SettingSteps::rotateCertificate),
             new Step("restart-bundle", 4, any -> true, false, PluginSteps::restartBundle),
             new Step("update-bundle", 5, any -> true, false, PluginSteps::updateBundle),
+            new Step("bad-update", 2, any -> true, false, BadUpdateStep::run),
             new Step("update-storage", 2, any -> true, false, StorageSteps::update),
             new Step("unload-storage", 1, any -> true, true, StorageSteps::unloadAndLoad),
             new Step("update-topic-tree", 2, any -> true, false, PluginSteps::updateTopicTree),
