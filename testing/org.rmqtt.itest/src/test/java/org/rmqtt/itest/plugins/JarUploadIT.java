@@ -230,12 +230,13 @@ class JarUploadIT {
                     .click("//button[.='Upload a jar']")
                     .type("//dialog//input[@type='file']", broken.toString())
                     .click("//dialog//button[.='Upload']")
-                    .awaitText("missing package com.absent")
+                    .awaitText("missing package com.absent; version 1.0.0 stays in use")
                     .size(1440, 2000)
                     .picture("jars");
 
             browser.click("//tr[contains(.,'org.rmqtt.page')]//button[.='Roll back']")
                     .click("//dialog//button[.='Roll back']");
+            first.await("/plugins", answer -> !answer.text().contains("com.absent"));
             awaitRunning("rmqtt-page", "1.0.0");
 
             browser.click("//tr[contains(.,'org.rmqtt.page')]//button[.='Remove']")
