@@ -9,8 +9,9 @@ import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.core.plugin.Guarded;
+import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
-import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -45,11 +46,10 @@ public final class ReservedAddresses {
                 || (origin == Origin.Kind.BRIDGE && seen.topic().startsWith("$SYS/"))) {
             return RESERVED;
         }
-        for (Ranked.Named<PublishInterceptor> each : hooks.publishInterceptors().all()) {
-            Interception answer = hooks.ask(
-                    each,
+        for (Guarded<PublishInterceptor> each : hooks.publishInterceptors().all()) {
+            Interception answer = each.call(
                     interceptor -> interceptor.concerns(seen.topic())
-                            ? interceptor.onPublish(publisher, seen)
+                            ? HookResults.interception(interceptor.onPublish(publisher, seen))
                             : Interception.PROCEED,
                     RESERVED);
             if (answer instanceof Interception.Refuse refusal) {
