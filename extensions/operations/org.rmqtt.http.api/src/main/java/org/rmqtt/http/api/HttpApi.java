@@ -410,12 +410,13 @@ public final class HttpApi implements ConfigurationListener {
         openOrClose();
     }
 
-    /** Another host name than localhost is resolved on the executor, because an activation must not wait for DNS. */
-    private void openOrClose() {
+    /** Another host name than localhost is resolved on the executor, because an activation must not wait for DNS. The API is closed meanwhile. */
+    private synchronized void openOrClose() {
         String host = host();
         if (tokens.areRequired() || host.matches("localhost|127(\\.\\d+){3}")) {
             openOrClose(host, true);
         } else {
+            close();
             executor.execute(() -> openOrClose(host, isLoopback(host)));
         }
     }
