@@ -145,7 +145,7 @@ final class BootWait {
         }
     }
 
-    /** File Install starts deployed jars on its own thread. Clients are refused if a required one is still missing afterwards. */
+    /** The deployer starts deployed jars on its own thread. Clients are refused if a required one is still missing afterwards. */
     void awaitDeployed(RequiredPlugins required) {
         long deadline = System.nanoTime() + Math.min(limit.toNanos(), TimeUnit.SECONDS.toNanos(DEPLOYED_SECONDS));
         try {

@@ -221,9 +221,7 @@ class ArchitectureIT {
                                 // no messages exist yet
                                 "RetainerComponent.initStorageType",
                                 // accepts only IP addresses
-                                "Network.parse",
-                                // only if http.laddr has a host name and no token is set
-                                "HttpApi.isLoopback")))
+                                "Network.parse")))
                 .isEmpty();
     }
 
