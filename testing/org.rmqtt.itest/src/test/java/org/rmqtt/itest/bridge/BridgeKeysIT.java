@@ -28,6 +28,7 @@ class BridgeKeysIT {
         String module = "org."
                 + plugin.replaceFirst("(e|in)gress-", "")
                         .replace("influxdb", "http")
+                        .replace("bridge-pulsar", "bridge")
                         .replace('-', '.');
         try {
             Matcher clause = Pattern.compile(plugin + "=([\\w.$]+)")

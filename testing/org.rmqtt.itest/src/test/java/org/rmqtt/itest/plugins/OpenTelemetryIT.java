@@ -84,7 +84,9 @@ class OpenTelemetryIT {
                 .text()
                 .lines()
                 .filter(line -> line.startsWith("# TYPE rmqtt_")
-                        && !line.matches("# TYPE rmqtt_(metrics|stats|nodes|build_info|messages_dropped_total) .*"))
+                        && !line.matches("# TYPE rmqtt_(metrics|stats|nodes|build_info|messages_dropped_total) .*")
+                        // per bundle; the export has the node's total
+                        && !line.matches("# TYPE rmqtt_plugin_(errors|slow_calls)_total .*"))
                 .map(line -> line.substring("# TYPE ".length()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
