@@ -28,7 +28,7 @@ final class HookMatrix {
     private static final String WITHHELD = "SUCCESS SUCCESS 0";
     private static final String NOT_SUBSCRIBED = "NOT_AUTHORIZED NO_MATCHING_SUBSCRIBERS 0";
     private static final String FORBIDDEN = "NOT_AUTHORIZED NOT_AUTHORIZED 0";
-    private static final String LEFT = "SUCCESS [SUCCESS] retained null sessions 0";
+    private static final String LEFT = "SUCCESS [SUCCESS] retained false sessions 0";
     private static final String CONSUMED = "1 [timeout, DISCONNECTED]";
     private static final String TOO_LONG = "x".repeat(70_000);
     private static final Message WILDCARD = FaultyPlugin.MESSAGE.withTopic("#");

@@ -177,7 +177,7 @@ final class HookScenarios implements AutoCloseable {
         client.close(null);
         node.settle();
         return () -> pubAck + " " + unsubAck.reasons() + " retained "
-                + node.broker.retained().current(topic) + " sessions "
+                + (node.broker.retained().current(topic) != null) + " sessions "
                 + node.broker.registry().size();
     }
 

@@ -16,7 +16,12 @@ record StoreRequest(List<String> arguments) implements ToolRequest {
 
     /** The plug-in and what the tool uses. */
     private static final List<String> BUNDLES = List.of(
-            "org.rmqtt.session.storage-", "org.rmqtt.api-", "org.rmqtt.support-", "org.rmqtt.wire-", "protobuf-java-", "gson-");
+            "org.rmqtt.session.storage-",
+            "org.rmqtt.api-",
+            "org.rmqtt.support-",
+            "org.rmqtt.wire-",
+            "protobuf-java-",
+            "gson-");
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {

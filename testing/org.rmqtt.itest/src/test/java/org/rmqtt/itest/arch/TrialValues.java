@@ -35,8 +35,15 @@ final class TrialValues {
             Map.entry("rmqtt-session-storage", REDIS),
             Map.entry(
                     "rmqtt-queue",
-                    List.of("[[queues]]\nname = 'a'\ntopic_filter = 'a'\n"
-                            + "[[queues]]\nname = 'localhost'\ntopic_filter = 'b'\n")),
+                    List.of(
+                            """
+                            [[queues]]
+                            name = 'a'
+                            topic_filter = 'a'
+                            [[queues]]
+                            name = 'localhost'
+                            topic_filter = 'b'
+                            """)),
             Map.entry("rmqtt-tenants", List.of("attribute = 't'\n[[tenants]]\nname = 'a'\n")),
             Map.entry(
                     "rmqtt-topic-rewrite",
