@@ -32,6 +32,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  *   <li>A follower is told to commit only what the request shows it to have alike ({@link #withProvenCommit}).
  *   <li>A listener that has joined counts as caught up ({@link JoinedListeners}).
  *   <li>A joining peer that already has all entries counts as caught up.
+ *   <li>The leader does not spin while a follower is down.
  *   <li>A failed leadership transfer does not block writes ({@link FailedTransfers}).
  * </ul>
  *
@@ -134,9 +135,10 @@ public final class PromptGrpc implements RpcType {
             }
         }
 
+        /** Ratis does not wait while it has no stream to the follower, but opens one only when it has something to send. */
         @Override
         public long getWaitTimeMs() {
-            return waitsForMore() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+            return !hasAppendEntries() || waitsForMore() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
         }
 
         @Override

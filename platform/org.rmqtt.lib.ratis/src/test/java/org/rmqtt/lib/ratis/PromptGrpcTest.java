@@ -1,13 +1,19 @@
 package org.rmqtt.lib.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -22,8 +28,12 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +74,29 @@ class PromptGrpcTest {
             assertEquals(
                     2, follower.getDivision(GROUP).getRaftLog().getTermIndex(0).getTerm());
         }
+    }
+
+    @Test
+    void anAppenderWithoutAStreamWaitsUntilItHasSomethingToSend(@TempDir Path directory) throws IOException {
+        try (RaftServer server = follower(directory)) {
+            server.start();
+            RaftPeer down = RaftPeer.newBuilder().setId("late").build();
+            FollowerInfo upToDate = stub(FollowerInfo.class, method -> switch (method.getName()) {
+                case "getName" -> "late";
+                case "getId" -> down.getId();
+                case "getPeer" -> down;
+                default -> method.getReturnType() == Timestamp.class ? Timestamp.currentTime() : (Object) 0L;
+            });
+            GrpcLogAppender appender = (GrpcLogAppender) ((ServerFactory) new PromptGrpc().newFactory(new Parameters()))
+                    .newLogAppender(server.getDivision(GROUP), stub(LeaderState.class, method -> false), upToDate);
+
+            assertNotEquals(0, appender.getWaitTimeMs());
+        }
+    }
+
+    private static <T> T stub(Class<T> type, Function<Method, Object> results) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> results.apply(method)));
     }
 
     /** A server that hears of its two peers only by this test, and has the patience for that. */
