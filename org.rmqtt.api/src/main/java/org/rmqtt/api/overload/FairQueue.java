@@ -149,8 +149,10 @@ public final class FairQueue<T> {
 
     /** Reverts {@link #failed} for the same path. */
     public void succeeded(List<?> source) {
-        failedSources.remove(fingerprint(source));
-        mark(source, false);
+        if (!failedSources.isEmpty() || !isEmpty()) {
+            failedSources.remove(fingerprint(source));
+            mark(source, false);
+        }
     }
 
     /** Whether the queue remembers a failure of exactly this path. */

@@ -248,6 +248,9 @@ public final class FairSlots {
         public void release() {
             synchronized (FairSlots.this) {
                 enter(State.ENDED);
+                if (queue.isEmpty()) {
+                    return;
+                }
             }
             dispatch();
         }

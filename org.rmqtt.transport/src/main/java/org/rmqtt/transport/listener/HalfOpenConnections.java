@@ -1,7 +1,10 @@
 package org.rmqtt.transport.listener;
 
 import java.net.InetAddress;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.overload.FairQueue;
 import org.rmqtt.api.security.Network;
@@ -19,23 +22,38 @@ final class HalfOpenConnections {
 
     static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Ranking a connection by its address is expensive, and most get their CONNACK before this many others have arrived. */
+    private static final int MAX_UNRANKED = 512;
+
+    private final int limit;
     private final FairQueue<Entry> queue;
+
+    /** The connections that are newer than those in the queue, the oldest first. */
+    private final Set<Entry> unranked = new LinkedHashSet<>();
+
     private final ThrottleReporter throttled;
     private long sequence;
 
     HalfOpenConnections(int limit, ThrottleReporter throttled) {
+        this.limit = limit;
         this.throttled = throttled;
         this.queue = new FairQueue<>(limit, Long.MAX_VALUE, Entry::evict);
     }
 
     /** {@code onEvicted} runs under this object's lock, and only hands work to a loop. */
     synchronized Entry add(InetAddress address, long nowNanos, Runnable onEvicted) {
-        return new Entry(address, nowNanos, onEvicted);
+        Entry entry = new Entry(address, nowNanos, onEvicted);
+        unranked.add(entry);
+        int remaining = queue.size() + unranked.size() > limit ? 0 : MAX_UNRANKED;
+        while (unranked.size() > remaining) {
+            unranked.iterator().next().rank();
+        }
+        return entry;
     }
 
     /** Evicts the oldest connection if its handshake has stalled, and returns whether it did. */
     synchronized boolean evictStalled(long nowNanos) {
-        Entry oldest = queue.oldest();
+        Entry oldest = queue.isEmpty() ? unranked.stream().findFirst().orElse(null) : queue.oldest();
         if (oldest == null || nowNanos - oldest.sinceNanos < STALLED_NANOS) {
             return false;
         }
@@ -49,18 +67,23 @@ final class HalfOpenConnections {
         private final InetAddress address;
         private final long sinceNanos;
         private final Runnable onEvicted;
-        private final FairQueue.Ticket ticket;
+        private Optional<FairQueue.Ticket> ticket = Optional.empty();
 
         private Entry(InetAddress address, long sinceNanos, Runnable onEvicted) {
             this.address = address;
             this.sinceNanos = sinceNanos;
             this.onEvicted = onEvicted;
-            this.ticket = queue.offer(List.of(Network.ofHost(address), sequence++), this, 0);
+        }
+
+        private void rank() {
+            unranked.remove(this);
+            ticket = Optional.of(queue.offer(List.of(Network.ofHost(address), sequence++), this, 0));
         }
 
         void remove() {
             synchronized (HalfOpenConnections.this) {
-                ticket.cancel();
+                unranked.remove(this);
+                ticket.ifPresent(FairQueue.Ticket::cancel);
             }
         }
 

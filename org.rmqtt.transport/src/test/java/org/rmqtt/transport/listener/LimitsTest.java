@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.overload.ClientSource;
 import org.rmqtt.api.overload.FairSlots;
@@ -112,15 +114,21 @@ class LimitsTest {
         }
     }
 
-    @Test
-    void theAddressWithTheMostHalfOpenConnectionsLosesItsOldest() throws Exception {
-        HalfOpenConnections halfOpen = new HalfOpenConnections(4, ThrottleReporter.NONE);
+    @ParameterizedTest
+    @ValueSource(ints = {4, 2048})
+    void theAddressWithTheMostHalfOpenConnectionsLosesItsOldest(int limit) throws Exception {
+        HalfOpenConnections halfOpen = new HalfOpenConnections(limit, ThrottleReporter.NONE);
         List<Integer> evicted = new ArrayList<>();
-        for (int i : List.of(0, 1, 2, 3, 4, 5)) {
-            halfOpen.add(InetAddress.getByName(i == 0 ? "127.0.0.1" : "127.0.0.2"), 0, () -> evicted.add(i));
+        for (int i : IntStream.range(0, limit + 2).toArray()) {
+            InetAddress address = InetAddress.getByName(i == 0 ? "127.0.0.1" : "127.0.0.2");
+            halfOpen.add(address, 0, () -> evicted.add(i));
+            if (i < limit - 1) {
+                halfOpen.add(address, 0, () -> evicted.add(-1)).remove();
+            }
         }
         assertThat(halfOpen.evictStalled(1)).isFalse();
-        assertThat(evicted).containsExactly(1, 2);
+        assertThat(halfOpen.evictStalled(HalfOpenConnections.STALLED_NANOS)).isTrue();
+        assertThat(evicted).containsExactly(1, 2, 0);
     }
 
     @Test
