@@ -22,4 +22,12 @@ public interface Readiness {
     default String trouble() {
         return "";
     }
+
+    /**
+     * Whether a cluster plug-in waits for other nodes, without ever having belonged to a cluster. The listeners then open and refuse
+     * CONNECT, because a script may start the next node only when this one listens. Any thread.
+     */
+    default boolean awaitsFirstCluster() {
+        return false;
+    }
 }

@@ -60,6 +60,10 @@ public final class ClusterNode implements AutoCloseable {
     private static final long HAND_OVER_SECONDS = 5;
     private static final long TERMINATION_SECONDS = 3;
     private static final long STEP_MILLIS = 50;
+
+    /** Nodes that are started together have found each other by then. */
+    private static final long FORMATION_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final String REMOVED =
             "this node has been removed from the cluster; it rejoins when the other nodes list it in raft_peer_addrs";
 
@@ -77,6 +81,7 @@ public final class ClusterNode implements AutoCloseable {
     private final HealthWatch health;
     private final OperatorRequests requests;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final long startNanos = System.nanoTime();
     private final Upkeep upkeep = new Upkeep();
     private final Attempts attempts = new Attempts(System::nanoTime);
 
@@ -142,6 +147,13 @@ public final class ClusterNode implements AutoCloseable {
     /** Completes when somebody uses the log; fails when it closes before. */
     public CompletionStage<Void> ready() {
         return ready;
+    }
+
+    /** Whether this node has never belonged to a cluster, and the other nodes are late. Any thread. */
+    boolean awaitsFirstCluster() {
+        return state instanceof Loaded loaded
+                && loaded.identity().cluster() == null
+                && System.nanoTime() - startNanos > FORMATION_GRACE_NANOS;
     }
 
     private void transition(ServerState next) {

@@ -135,6 +135,12 @@ public final class RaftComponent implements Services {
                 ClusterNode running = node;
                 return running == null ? wrong : running.status().reason();
             }
+
+            @Override
+            public boolean awaitsFirstCluster() {
+                ClusterNode running = node;
+                return running != null && running.awaitsFirstCluster();
+            }
         };
     }
 

@@ -2,6 +2,7 @@ package org.rmqtt.runtime.plugin;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,11 @@ final class BootWait {
     private final Plugins plugins;
     private final Set<String> wanted;
     private final Duration limit;
+
+    /** The cluster plug-ins for which the listeners have stopped waiting before the deadline. */
+    private final Set<String> forming = new HashSet<>();
+
+    private long deadline;
 
     BootWait(BundleContext context, Plugins plugins, Set<String> wanted, Duration limit) {
         this.context = context;
@@ -64,9 +70,9 @@ final class BootWait {
      */
     Set<String> await(LatePlugins late) throws InterruptedException {
         Set<String> cluster = new HashSet<>();
-        long deadline = System.nanoTime() + limit.toNanos();
+        deadline = System.nanoTime() + limit.toNanos();
         for (String name : wanted) {
-            String problem = await(name, deadline);
+            String problem = await(name);
             if (problem.isEmpty()) {
                 continue;
             }
@@ -76,19 +82,27 @@ final class BootWait {
                 case SECURITY, STORAGE -> late.add(name, kind);
                 case OTHER -> {}
             }
-            LOG.warn(
-                    "Plug-in {} {}; opening the listeners {}",
-                    name,
-                    problem,
-                    kind == PluginKind.OTHER ? "without it" : "and refusing clients until it is ready");
+            if (forming.contains(name)) {
+                LOG.info(
+                        "Waiting for the other nodes of a new cluster; opening the listeners and refusing clients until it has formed");
+            } else {
+                LOG.warn(
+                        "Plug-in {} {}; opening the listeners {}",
+                        name,
+                        problem,
+                        kind == PluginKind.OTHER ? "without it" : "and refusing clients until it is ready");
+            }
         }
         return cluster;
     }
 
     /** Returns why a plug-in is not ready in the end; empty if it is, or need not be. */
-    private String await(String name, long deadline) throws InterruptedException {
+    private String await(String name) throws InterruptedException {
         PluginReadiness now = readiness(name);
         while (isPending(name, now) && System.nanoTime() - deadline < 0) {
+            if (now.awaitsFirstCluster() && plugins.kind(name) == PluginKind.CLUSTER && forming.add(name)) {
+                return now.problem();
+            }
             boolean hasReported = !now.reports().isEmpty();
             pause(now);
             now = readiness(name);
@@ -110,6 +124,14 @@ final class BootWait {
             }
         }
         return plugins.isUnloaded(name) || now.reports().isEmpty() && !plugins.isAwaited(name) ? "" : now.problem();
+    }
+
+    /** Waits the rest of the boot timeout for a first cluster, so that the start-up summary still means that clients are served. */
+    void awaitFirstCluster() throws InterruptedException {
+        for (String name : List.copyOf(forming)) {
+            await(name);
+            awaitClusterConfig();
+        }
     }
 
     /** Whether a plug-in is neither ready nor has failed. */
@@ -147,11 +169,11 @@ final class BootWait {
 
     /** The deployer starts deployed jars on its own thread. Clients are refused if a required one is still missing afterwards. */
     void awaitDeployed(RequiredPlugins required) {
-        long deadline = System.nanoTime() + Math.min(limit.toNanos(), TimeUnit.SECONDS.toNanos(DEPLOYED_SECONDS));
+        long until = System.nanoTime() + Math.min(limit.toNanos(), TimeUnit.SECONDS.toNanos(DEPLOYED_SECONDS));
         try {
             while (context.getProperty("felix.fileinstall.dir") != null
                     && !required.missing().isEmpty()
-                    && System.nanoTime() - deadline < 0) {
+                    && System.nanoTime() - until < 0) {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             }
         } catch (InterruptedException e) {

@@ -20,7 +20,7 @@ import org.rmqtt.api.plugin.Readiness;
  * @param reports one for each of its {@link Readiness} services
  */
 record PluginReadiness(String failure, List<Report> reports) {
-    record Report(CompletableFuture<Void> ready, String trouble) {}
+    record Report(CompletableFuture<Void> ready, String trouble, boolean awaitsFirstCluster) {}
 
     /** Looks the services up each time. A service tracker would drop for good one whose component was too slow to activate. */
     static PluginReadiness of(String name, BundleContext context, Plugins plugins) {
@@ -49,10 +49,11 @@ record PluginReadiness(String failure, List<Report> reports) {
             return name.equals(service.plugin())
                     ? Optional.of(new Report(
                             Objects.requireNonNull(service.ready().toCompletableFuture()),
-                            Objects.requireNonNull(service.trouble())))
+                            Objects.requireNonNull(service.trouble()),
+                            service.awaitsFirstCluster()))
                     : Optional.empty();
         } catch (RuntimeException | LinkageError | StackOverflowError | AssertionError e) {
-            return isOwn ? Optional.of(new Report(CompletableFuture.failedFuture(e), "")) : Optional.empty();
+            return isOwn ? Optional.of(new Report(CompletableFuture.failedFuture(e), "", false)) : Optional.empty();
         }
     }
 
@@ -62,6 +63,10 @@ record PluginReadiness(String failure, List<Report> reports) {
                 .map(Report::ready)
                 .filter(ready -> !ready.isDone())
                 .findFirst();
+    }
+
+    boolean awaitsFirstCluster() {
+        return reports.stream().anyMatch(Report::awaitsFirstCluster);
     }
 
     /** What the plug-in itself reports as wrong; empty if nothing. */

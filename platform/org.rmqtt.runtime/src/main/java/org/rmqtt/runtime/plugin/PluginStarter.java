@@ -90,7 +90,7 @@ public final class PluginStarter {
         @AttributeDefinition(
                 name = "Boot timeout",
                 description =
-                        "The maximum time that listeners wait at startup for every started plug-in to become ready or fail. After the timeout the listeners open. While the cluster is unavailable, also because its configuration file is invalid, CONNECT is refused with 0x88 (3 in MQTT 3).")
+                        "The maximum time that listeners wait at startup for every started plug-in to become ready or fail. After the timeout the listeners open. They do not wait for the other nodes of a new cluster. While the cluster is unavailable, also because its configuration file is invalid, CONNECT is refused with 0x88 (3 in MQTT 3).")
         @Takes(value = Takes.Form.DURATION, from = "0", to = "1h", change = "start")
         String boot__timeout() default "60s";
 
@@ -189,6 +189,7 @@ public final class PluginStarter {
                 () -> {
                     try {
                         openGate(wait, afterRecovery, gate);
+                        wait.awaitFirstCluster();
                         banner.printWhenListening(this::onListening, settled);
                     } catch (InterruptedException | IllegalStateException | RejectedExecutionException e) {
                         LOG.debug("Broker stopped before its plug-ins were ready", e);

@@ -52,6 +52,7 @@ class BootWaitTest {
     private BundleContext context;
     private Plugins plugins;
     private LatePlugins late;
+    private boolean awaitsFirstCluster;
 
     interface Security extends Authenticator {}
 
@@ -120,6 +121,11 @@ class BootWaitTest {
             public String trouble() {
                 return "its server is down";
             }
+
+            @Override
+            public boolean awaitsFirstCluster() {
+                return awaitsFirstCluster;
+            }
         };
         bundle.getBundleContext().registerService(Readiness.class, readiness, null);
     }
@@ -180,5 +186,14 @@ class BootWaitTest {
 
         assertThat(boot(Duration.ZERO)).isEmpty();
         assertThat(refusal()).endsWith("failed to become ready: a bug");
+    }
+
+    @Test
+    @Timeout(600)
+    void listenersDoNotWaitForTheFirstCluster() throws Exception {
+        awaitsFirstCluster = true;
+        startWith("Cluster", CompletableFuture::new);
+
+        assertThat(boot(Duration.ofHours(1))).containsExactly(NAME);
     }
 }

@@ -5,6 +5,7 @@ import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.LinkProxy.Mode;
+import org.rmqtt.itest.fixture.RawClient;
 import org.rmqtt.test.support.load.FailureDetection;
 
 /** A cluster plug-in that cannot do what it should: it says why, its process lives, and it goes on when it can. */
@@ -28,6 +30,7 @@ import org.rmqtt.test.support.load.FailureDetection;
 @FailureDetection
 class ClusterTroubleIT {
     private static final int IMPLEMENTATION_SPECIFIC = 0x83;
+    private static final int SERVER_UNAVAILABLE = 0x88;
 
     @TempDir
     Path directory;
@@ -63,6 +66,30 @@ class ClusterTroubleIT {
         }
         nodes.awaitMember(1);
         assertThat(nodes.node(1).isAlive()).isTrue();
+    }
+
+    @Test
+    void aNewClusterCanBeStartedNodeByNode() throws Exception {
+        nodes = new ClusterNodes(directory, 2).withoutFailureDetection().bootTimeout("1h");
+        nodes.launch(1);
+        until("node 1 listens, and refuses CONNECT", () -> {
+            try (RawClient early = new RawClient(nodes.port(1))) {
+                early.send(0x10, RawClient.connectBody5("early", true));
+                early.expectConnAck(SERVER_UNAVAILABLE);
+                return true;
+            } catch (ConnectException e) {
+                return false;
+            }
+        });
+        assertThat(nodes.node(1).output()).doesNotContain("Banner RMQTT");
+
+        nodes.launch(2);
+        nodes.awaitUp(1);
+        try (Client client = Client.durable("first", nodes.port(1))) {
+            client.subscribe("first/#", 1);
+            client.publish("first/x", "1", 1);
+            assertThat(client.next()).isEqualTo("first/x=1");
+        }
     }
 
     private static ServerSocket occupy(int port) throws IOException {
