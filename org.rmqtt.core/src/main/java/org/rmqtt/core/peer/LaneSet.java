@@ -588,7 +588,10 @@ public final class LaneSet implements Forwarder {
             if (!moved.isEmpty()) {
                 MovedClient next = moved.poll();
                 long from = next.from().id();
-                rerouting.follow(next, replaced.getOrDefault(next.from(), ending.getOrDefault(from, out.get(from))));
+                rerouting.follow(
+                        next,
+                        replaced.getOrDefault(next.from(), ending.getOrDefault(from, out.get(from))),
+                        moved.size());
             } else if (!gone.isEmpty()) {
                 GoneNode next = gone.poll();
                 onGone(next.node(), next.how(), next.index());

@@ -62,6 +62,17 @@ public record MovedClient(
                         message, qos.min(message.qos()), retain && message.retain(), QueuedMessages.ids(ids), null));
     }
 
+    /** Its filters, shared subscriptions aside. */
+    List<String> plainFilters() {
+        List<String> filters = new ArrayList<>(subscriptions.size());
+        for (Subscription each : subscriptions) {
+            if (!each.isShared()) {
+                filters.add(each.matched());
+            }
+        }
+        return filters;
+    }
+
     private boolean isDirect(Message message) {
         return DirectTopics.is(message.topic())
                 && DirectTopics.client(message.topic()).equals(clientId);

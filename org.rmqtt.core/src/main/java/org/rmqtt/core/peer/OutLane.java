@@ -402,6 +402,11 @@ final class OutLane {
         return left;
     }
 
+    /** How many items the lane has ever had. */
+    long itemsAdded() {
+        return firstSent - 1 + sent.size() + unsent.size();
+    }
+
     void markRerouted(Outgoing item) {
         rerouted.add(item.pick());
     }

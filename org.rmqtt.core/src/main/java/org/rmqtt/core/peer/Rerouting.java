@@ -16,10 +16,18 @@ import org.rmqtt.wire.PickProto;
 
 /** Finds another way for what a life of a node has not acknowledged that is over. Confined to the loop. */
 final class Rerouting {
+    /** For fewer clients, a scan of the lane is cheaper than an index. */
+    private static final int MIN_CLIENTS_FOR_INDEX = 8;
+
     private final LaneSet lanes;
     private final LoopDelivery delivery;
     private final PeerHub hub;
     private final Counters.Page counters;
+
+    /** Null except while many clients are followed. */
+    private Indexed indexed;
+
+    private record Indexed(OutLane lane, long itemsAdded, UnacknowledgedIndex index) {}
 
     Rerouting(LaneSet lanes, LoopDelivery delivery, PeerHub hub, Counters.Page counters) {
         this.lanes = lanes;
@@ -44,12 +52,13 @@ final class Rerouting {
      * which may be this one, owes nothing more for it.
      *
      * @param lane the lane to that node, or null
+     * @param more how many clients follow this one without a pause
      */
-    void follow(MovedClient client, OutLane lane) {
+    void follow(MovedClient client, OutLane lane, int more) {
         if (client.from().id() == hub.ownId()) {
             delivery.persistence().awaited().forEach(each -> follow(client, each));
         } else if (lane != null) {
-            for (Outgoing item : lane.unacknowledged()) {
+            for (Outgoing item : candidates(client, lane, more)) {
                 ItemProto again = item.message() == null || lane.isRerouted(item) ? null : again(client, item);
                 if (again != null && item.pick() != null && item.message().qos() != QoS.AT_MOST_ONCE) {
                     lane.markRerouted(item);
@@ -57,6 +66,19 @@ final class Rerouting {
                 follow(client, again, item.message(), item.ticket());
             }
         }
+        if (more == 0) {
+            indexed = null;
+        }
+    }
+
+    private List<Outgoing> candidates(MovedClient client, OutLane lane, int more) {
+        if (indexed == null || indexed.lane() != lane || indexed.itemsAdded() != lane.itemsAdded()) {
+            if (more < hub.env().batchLimit(MIN_CLIENTS_FOR_INDEX)) {
+                return lane.unacknowledged();
+            }
+            indexed = new Indexed(lane, lane.itemsAdded(), new UnacknowledgedIndex(lane.unacknowledged()));
+        }
+        return indexed.index().candidates(client.clientId(), client.plainFilters());
     }
 
     private void follow(MovedClient client, AwaitedMessages.Awaited local) {

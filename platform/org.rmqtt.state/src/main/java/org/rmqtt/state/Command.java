@@ -40,7 +40,18 @@ public sealed interface Command {
      * @param id the node id
      * @param incarnation the log index of its {@link NodeUp}
      */
-    record NodeRef(long id, long incarnation) {}
+    record NodeRef(long id, long incarnation) {
+        // The generated methods are slow until C2 has compiled them, and a failover calls these for each session.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof NodeRef node && id == node.id && incarnation == node.incarnation;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * Long.hashCode(id) + Long.hashCode(incarnation);
+        }
+    }
 
     /**
      * A node has come up. Its incarnation is the index at which this is applied; what an older incarnation still held and

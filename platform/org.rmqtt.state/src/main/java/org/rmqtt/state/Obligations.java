@@ -183,19 +183,24 @@ final class Obligations {
 
     /** Gives the obligations that a test picks to other nodes, if there are any. */
     void reassign(Predicate<Obligation> which, Function<String, Optional<Command.NodeRef>> adopter) {
-        for (Obligation obligation : all()) {
-            if (which.test(obligation)) {
-                adopter.apply(obligation.clientId()).ifPresent(node -> put(obligation.assignedTo(node.id())));
-            }
+        for (Obligation obligation : select(which)) {
+            adopter.apply(obligation.clientId()).ifPresent(node -> put(obligation.assignedTo(node.id())));
         }
     }
 
     /** All by id. */
     List<Obligation> all() {
-        TreeMap<Long, Entry> merged = new TreeMap<>(byId);
-        merged.putAll(changed);
+        return select(any -> true);
+    }
+
+    private List<Obligation> select(Predicate<Obligation> which) {
+        TreeMap<Long, Entry> merged = byId;
+        if (!changed.isEmpty()) {
+            merged = new TreeMap<>(byId);
+            merged.putAll(changed);
+        }
         return merged.values().stream()
-                .filter(entry -> entry != GONE)
+                .filter(entry -> entry != GONE && which.test(entry.obligation()))
                 .map(Entry::obligation)
                 .toList();
     }
