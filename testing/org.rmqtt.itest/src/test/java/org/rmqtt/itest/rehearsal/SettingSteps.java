@@ -13,6 +13,7 @@ import java.util.Map;
 import javax.net.ssl.SSLSocket;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 
 /** Changes of settings, users, bridges and certificates. */
 final class SettingSteps {
@@ -75,6 +76,35 @@ final class SettingSteps {
                 node.edit("plugins/" + key.plugin(), keys);
             }
         }
+    }
+
+    static void setListenerDefault(Stage stage) throws Exception {
+        long aliases = stage.freshNumber() / 100;
+        Map<String, String> keys = Map.of("listener.defaults.max_topic_aliases", Long.toString(aliases));
+        stage.site().production.general.putAll(keys);
+        for (Node node : stage.site().nodes) {
+            if (stage.site().deployment == Deployment.HELM) {
+                NodeSteps.restart(stage, node);
+            } else {
+                node.edit("rmqtt", keys);
+            }
+            Model.eventually(node.name + " has the new default", () -> {
+                try (Peer client = node.login(Peer.of(5, "checker"), "acme")) {
+                    assertThat(client.connAckProps().number(Props.TOPIC_ALIAS_MAXIMUM))
+                            .isEqualTo(aliases);
+                }
+            });
+        }
+    }
+
+    /** Writes and checks the configuration of another cluster, with the programs that this deployment has. */
+    static void init(Stage stage) throws Exception {
+        String directory = "/var/lib/rmqtt/init-" + stage.freshNumber();
+        stage.anyNode()
+                .exec("rmqttd init DIR --nodes 127.0.0.1,127.0.0.2,127.0.0.3 --install-dir DIR/127.0.0.1"
+                        .concat(
+                                "; env -i PATH=\"$PATH\" JAVA_HOME=\"${JAVA_HOME:-}\" rmqttd check --production -f DIR/127.0.0.1/rmqtt.toml; rm -r DIR")
+                        .replace("DIR", directory));
     }
 
     static void rollBack(Stage stage) throws Exception {

@@ -30,6 +30,8 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("browse", 0, any -> true, false, DashboardSteps::browse),
             new Step("delete-bridge", 2, any -> true, false, DashboardSteps::deleteBridge),
             new Step("edit-listener", 2, any -> true, false, DashboardSteps::editListener),
+            new Step("set-listener-default", 1, any -> true, true, SettingSteps::setListenerDefault),
+            new Step("init", 1, any -> true, false, SettingSteps::init),
             new Step("retry-dead-letters", 1, any -> true, true, DeadLetterStep::run),
             new Step("replace-consumer", 2, any -> true, true, QueueSteps::replaceConsumer),
             new Step("reconfigure-queue", 3, any -> true, false, QueueSteps::reconfigure),
