@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.rmqtt.core.topic.DirectTopics;
@@ -42,14 +42,14 @@ final class UnacknowledgedIndex {
 
     /** In their order: all items that are for a client, and those whose topic begins like one of its wildcard filters. */
     List<Outgoing> candidates(String clientId, List<String> filters) {
-        SortedSet<Integer> found = new TreeSet<>(byClient.getOrDefault(clientId, List.of()));
+        NavigableSet<Integer> found = new TreeSet<>(byClient.getOrDefault(clientId, List.of()));
         for (int i = 0; i < filters.size() && found.size() < items.size(); i++) {
             collect(filters.get(i), found);
         }
         return found.isEmpty() ? List.of() : found.stream().map(items::get).toList();
     }
 
-    private void collect(String filter, SortedSet<Integer> found) {
+    private void collect(String filter, NavigableSet<Integer> found) {
         int wildcard = filter.indexOf('+') >= 0 ? filter.indexOf('+') : filter.indexOf('#');
         if (wildcard < 0) {
             found.addAll(byTopic.getOrDefault(filter, List.of()));

@@ -191,9 +191,6 @@ final class Node {
 
     /** A connected client of a tenant. */
     Peer login(Peer.Setup client, String tenant) throws IOException {
-        Peer peer =
-                client.credentials(Production.user(tenant), Production.PASSWORD).dial(dial());
-        peer.raw().expectConnAck(0);
-        return peer;
+        return client.credentials(Production.user(tenant), Production.PASSWORD).connect(dial());
     }
 }
