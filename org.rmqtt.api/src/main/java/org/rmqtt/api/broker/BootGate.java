@@ -20,4 +20,7 @@ public interface BootGate {
      *     clients are refused with Server unavailable until the node has joined its cluster
      */
     void open(Set<String> waiting);
+
+    /** Opens the listeners early. They refuse clients with Server unavailable until {@link #open}. Any thread, any number of times. */
+    void listen();
 }

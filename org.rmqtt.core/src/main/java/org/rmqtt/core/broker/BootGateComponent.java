@@ -1,20 +1,34 @@
 package org.rmqtt.core.broker;
 
 import java.util.Hashtable;
+import java.util.Optional;
 import java.util.Set;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.condition.Condition;
 import org.rmqtt.api.broker.BootGate;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.Gatekeeper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Registers the condition that listeners wait for. */
 @Component
 public final class BootGateComponent implements BootGate {
+    private static final Logger LOG = LoggerFactory.getLogger(BootGateComponent.class);
+    private static final Optional<AuthDecision.Deny> STARTING =
+            Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, "the node is waiting for its cluster"));
+
     private final BundleContext context;
     private final BrokerHolder holder;
     private boolean opened;
+
+    /** Present once the listeners have opened early. */
+    private Optional<ServiceRegistration<Gatekeeper>> refusal = Optional.empty();
 
     /** The condition is registered in the name of the core, which never goes away while the node runs. */
     @Activate
@@ -31,9 +45,23 @@ public final class BootGateComponent implements BootGate {
                 holder.broker().cluster().waitForCluster(true);
             }
             holder.broker().begin();
-            Hashtable<String, Object> properties = new Hashtable<>();
-            properties.put(Condition.CONDITION_ID, CONDITION_ID);
-            context.registerService(Condition.class, Condition.INSTANCE, properties);
+            refusal.ifPresentOrElse(ServiceRegistration::unregister, this::registerCondition);
         }
+    }
+
+    @Override
+    public synchronized void listen() {
+        if (!opened && refusal.isEmpty()) {
+            LOG.info(
+                    "Waiting for the other nodes of a new cluster; opening the listeners and refusing clients until it has formed");
+            refusal = Optional.of(context.registerService(Gatekeeper.class, client -> STARTING, null));
+            registerCondition();
+        }
+    }
+
+    private void registerCondition() {
+        Hashtable<String, Object> properties = new Hashtable<>();
+        properties.put(Condition.CONDITION_ID, CONDITION_ID);
+        context.registerService(Condition.class, Condition.INSTANCE, properties);
     }
 }

@@ -527,7 +527,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         Membership before = transition(now -> now.waiting(waits));
         CompletableFuture<Void> done = operations.submit(() -> {
             if (waits && membership instanceof Membership.Waiting) {
-                LOG.info("The cluster is not available yet; refusing clients until it is");
+                LOG.warn("The cluster is not available yet; refusing clients until it is");
                 return standalone.seal().thenRunAsync(this::openGate, thread);
             }
             if (before instanceof Membership.Waiting && membership instanceof Membership.Standalone) {

@@ -2,7 +2,6 @@ package org.rmqtt.runtime.plugin;
 
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -27,11 +26,6 @@ final class BootWait {
     private final Plugins plugins;
     private final Set<String> wanted;
     private final Duration limit;
-
-    /** The cluster plug-ins for which the listeners have stopped waiting before the deadline. */
-    private final Set<String> forming = new HashSet<>();
-
-    private long deadline;
 
     BootWait(BundleContext context, Plugins plugins, Set<String> wanted, Duration limit) {
         this.context = context;
@@ -66,13 +60,14 @@ final class BootWait {
      * Waits until each plug-in is ready or has failed, for at most the boot timeout.
      *
      * @param late gets the security and storage plug-ins that are not ready
+     * @param onFirstCluster runs, repeatedly, while a plug-in waits for the other nodes of its first cluster
      * @return the cluster plug-ins that are not ready
      */
-    Set<String> await(LatePlugins late) throws InterruptedException {
+    Set<String> await(LatePlugins late, Runnable onFirstCluster) throws InterruptedException {
         Set<String> cluster = new HashSet<>();
-        deadline = System.nanoTime() + limit.toNanos();
+        long deadline = System.nanoTime() + limit.toNanos();
         for (String name : wanted) {
-            String problem = await(name);
+            String problem = await(name, deadline, onFirstCluster);
             if (problem.isEmpty()) {
                 continue;
             }
@@ -82,26 +77,21 @@ final class BootWait {
                 case SECURITY, STORAGE -> late.add(name, kind);
                 case OTHER -> {}
             }
-            if (forming.contains(name)) {
-                LOG.info(
-                        "Waiting for the other nodes of a new cluster; opening the listeners and refusing clients until it has formed");
-            } else {
-                LOG.warn(
-                        "Plug-in {} {}; opening the listeners {}",
-                        name,
-                        problem,
-                        kind == PluginKind.OTHER ? "without it" : "and refusing clients until it is ready");
-            }
+            LOG.warn(
+                    "Plug-in {} {}; opening the listeners {}",
+                    name,
+                    problem,
+                    kind == PluginKind.OTHER ? "without it" : "and refusing clients until it is ready");
         }
         return cluster;
     }
 
     /** Returns why a plug-in is not ready in the end; empty if it is, or need not be. */
-    private String await(String name) throws InterruptedException {
+    private String await(String name, long deadline, Runnable onFirstCluster) throws InterruptedException {
         PluginReadiness now = readiness(name);
         while (isPending(name, now) && System.nanoTime() - deadline < 0) {
-            if (now.awaitsFirstCluster() && plugins.kind(name) == PluginKind.CLUSTER && forming.add(name)) {
-                return now.problem();
+            if (now.awaitsFirstCluster()) {
+                onFirstCluster.run();
             }
             boolean hasReported = !now.reports().isEmpty();
             pause(now);
@@ -124,14 +114,6 @@ final class BootWait {
             }
         }
         return plugins.isUnloaded(name) || now.reports().isEmpty() && !plugins.isAwaited(name) ? "" : now.problem();
-    }
-
-    /** Waits the rest of the boot timeout for a first cluster, so that the start-up summary still means that clients are served. */
-    void awaitFirstCluster() throws InterruptedException {
-        for (String name : List.copyOf(forming)) {
-            await(name);
-            awaitClusterConfig();
-        }
     }
 
     /** Whether a plug-in is neither ready nor has failed. */
@@ -169,11 +151,11 @@ final class BootWait {
 
     /** The deployer starts deployed jars on its own thread. Clients are refused if a required one is still missing afterwards. */
     void awaitDeployed(RequiredPlugins required) {
-        long until = System.nanoTime() + Math.min(limit.toNanos(), TimeUnit.SECONDS.toNanos(DEPLOYED_SECONDS));
+        long deadline = System.nanoTime() + Math.min(limit.toNanos(), TimeUnit.SECONDS.toNanos(DEPLOYED_SECONDS));
         try {
             while (context.getProperty("felix.fileinstall.dir") != null
                     && !required.missing().isEmpty()
-                    && System.nanoTime() - until < 0) {
+                    && System.nanoTime() - deadline < 0) {
                 TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
             }
         } catch (InterruptedException e) {

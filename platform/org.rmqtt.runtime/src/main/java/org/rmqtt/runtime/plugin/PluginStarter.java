@@ -189,7 +189,6 @@ public final class PluginStarter {
                 () -> {
                     try {
                         openGate(wait, afterRecovery, gate);
-                        wait.awaitFirstCluster();
                         banner.printWhenListening(this::onListening, settled);
                     } catch (InterruptedException | IllegalStateException | RejectedExecutionException e) {
                         LOG.debug("Broker stopped before its plug-ins were ready", e);
@@ -219,7 +218,7 @@ public final class PluginStarter {
                 start(name);
             }
         }
-        Set<String> cluster = wait.await(late);
+        Set<String> cluster = wait.await(late, gate::listen);
         wait.awaitClusterConfig();
         wait.awaitDeployed(required);
         while (!checkSecurity()) {

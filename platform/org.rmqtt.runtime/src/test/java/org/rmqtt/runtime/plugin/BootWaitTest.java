@@ -53,6 +53,7 @@ class BootWaitTest {
     private Plugins plugins;
     private LatePlugins late;
     private boolean awaitsFirstCluster;
+    private final CompletableFuture<Void> listening = new CompletableFuture<>();
 
     interface Security extends Authenticator {}
 
@@ -131,7 +132,7 @@ class BootWaitTest {
     }
 
     private Set<String> boot(Duration timeout) throws InterruptedException {
-        return new BootWait(context, plugins, Set.of(NAME), timeout).await(late);
+        return new BootWait(context, plugins, Set.of(NAME), timeout).await(late, () -> listening.complete(null));
     }
 
     private String refusal() {
@@ -192,8 +193,9 @@ class BootWaitTest {
     @Timeout(600)
     void listenersDoNotWaitForTheFirstCluster() throws Exception {
         awaitsFirstCluster = true;
-        startWith("Cluster", CompletableFuture::new);
+        // the other nodes start only when this one listens
+        startWith("Cluster", () -> listening);
 
-        assertThat(boot(Duration.ofHours(1))).containsExactly(NAME);
+        assertThat(boot(Duration.ofHours(1))).isEmpty();
     }
 }
