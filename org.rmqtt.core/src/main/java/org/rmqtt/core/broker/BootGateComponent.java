@@ -3,6 +3,8 @@ package org.rmqtt.core.broker;
 import java.util.Hashtable;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -11,7 +13,9 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.condition.Condition;
 import org.rmqtt.api.broker.BootGate;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Gatekeeper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,15 +24,13 @@ import org.slf4j.LoggerFactory;
 @Component
 public final class BootGateComponent implements BootGate {
     private static final Logger LOG = LoggerFactory.getLogger(BootGateComponent.class);
-    private static final Optional<AuthDecision.Deny> STARTING =
-            Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, "the node is waiting for its cluster"));
 
     private final BundleContext context;
     private final BrokerHolder holder;
     private boolean opened;
 
     /** Present once the listeners have opened early. */
-    private Optional<ServiceRegistration<Gatekeeper>> refusal = Optional.empty();
+    private Optional<ServiceRegistration<?>> refusal = Optional.empty();
 
     /** The condition is registered in the name of the core, which never goes away while the node runs. */
     @Activate
@@ -54,7 +56,8 @@ public final class BootGateComponent implements BootGate {
         if (!opened && refusal.isEmpty()) {
             LOG.info(
                     "Waiting for the other nodes of a new cluster; opening the listeners and refusing clients until it has formed");
-            refusal = Optional.of(context.registerService(Gatekeeper.class, client -> STARTING, null));
+            refusal = Optional.of(context.registerService(
+                    new String[] {Gatekeeper.class.getName(), Readiness.class.getName()}, new Refusal(), null));
             registerCondition();
         }
     }
@@ -63,5 +66,28 @@ public final class BootGateComponent implements BootGate {
         Hashtable<String, Object> properties = new Hashtable<>();
         properties.put(Condition.CONDITION_ID, CONDITION_ID);
         context.registerService(Condition.class, Condition.INSTANCE, properties);
+    }
+
+    /** Keeps clients out and the node unready, as closed listeners would. */
+    private static final class Refusal implements Gatekeeper, Readiness {
+        @Override
+        public Optional<AuthDecision.Deny> bars(ClientInfo client) {
+            return Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, trouble()));
+        }
+
+        @Override
+        public String plugin() {
+            return ADMISSION;
+        }
+
+        @Override
+        public CompletionStage<Void> ready() {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public String trouble() {
+            return "the node is waiting for its first cluster";
+        }
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
@@ -70,7 +71,10 @@ class ClusterTroubleIT {
 
     @Test
     void aNewClusterCanBeStartedNodeByNode() throws Exception {
-        nodes = new ClusterNodes(directory, 2).withoutFailureDetection().bootTimeout("1h");
+        nodes = new ClusterNodes(directory, 2)
+                .withoutFailureDetection()
+                .bootTimeout("1h")
+                .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api']");
         nodes.launch(1);
         until("node 1 listens, and refuses CONNECT", () -> {
             try (RawClient early = new RawClient(nodes.port(1))) {
@@ -81,7 +85,10 @@ class ClusterTroubleIT {
                 return false;
             }
         });
-        assertThat(nodes.node(1).output()).doesNotContain("Banner RMQTT");
+        nodes.node(1).awaitLine(line -> line.contains("HTTP API listening"));
+        Api api = new Api(nodes.node(1));
+        assertThat(api.get("/health/ready").status()).isEqualTo(503);
+        assertThat(api.get("/health/check").text()).contains("waiting for its first cluster");
 
         nodes.launch(2);
         nodes.awaitUp(1);
