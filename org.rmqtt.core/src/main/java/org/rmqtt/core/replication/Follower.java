@@ -1,7 +1,6 @@
 package org.rmqtt.core.replication;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,6 @@ final class Follower {
     /** More records follow, and are being read from the journal. */
     static final long LATER = -2;
 
-    private static final long[] NO_NUMBERS = {};
     private static final int FEW_RECORDS = 16;
     private static final int FEW_BYTES = 16 * 1024;
 
@@ -49,8 +47,7 @@ final class Follower {
     private long nextNumber;
 
     private long sentPosition = -1;
-    private long[] dropped = NO_NUMBERS;
-    private int droppedCount;
+    private List<Long> dropped = new ArrayList<>(2);
 
     /** Records that were read from the journal, by number; a damaged one has no value. */
     private Map<Long, StoredRecord> read = Map.of();
@@ -87,10 +84,7 @@ final class Follower {
     /** A record has been removed from the log. */
     void dropped(long number) {
         if (number < nextNumber) {
-            if (droppedCount == dropped.length) {
-                dropped = Arrays.copyOf(dropped, Math.max(8, 2 * droppedCount));
-            }
-            dropped[droppedCount++] = number;
+            dropped.add(number);
         }
     }
 
@@ -99,7 +93,7 @@ final class Follower {
     }
 
     boolean hasUnsentDrops() {
-        return droppedCount > 0;
+        return !dropped.isEmpty();
     }
 
     boolean hasNews(InboxLog log) {
@@ -158,12 +152,8 @@ final class Follower {
             return MORE;
         }
         // not earlier: the record that replaces a dropped one may be among the last
-        for (int i = 0; i < droppedCount; i++) {
-            change.addDropped(dropped[i]);
-        }
-        change.setWhole(true);
-        dropped = NO_NUMBERS;
-        droppedCount = 0;
+        change.addAllDropped(dropped).setWhole(true);
+        dropped = new ArrayList<>(2);
         read = Map.of();
         sentPosition = replicas.log().position();
         return sentPosition;

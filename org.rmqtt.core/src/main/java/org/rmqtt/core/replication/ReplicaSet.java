@@ -104,8 +104,8 @@ public final class ReplicaSet implements InboxLog.Followers {
 
     @Override
     public void changed(long dropped) {
-        for (int i = 0; dropped != 0 && i < followers.size(); i++) {
-            followers.get(i).dropped(dropped);
+        if (dropped != 0) {
+            followers.forEach(follower -> follower.dropped(dropped));
         }
         if (!followers.isEmpty()) {
             replicator.flushSoon(this);
@@ -123,14 +123,11 @@ public final class ReplicaSet implements InboxLog.Followers {
             return -1;
         }
         long least = Long.MAX_VALUE;
-        List<Long> replicas = place.copies();
-        for (int i = 0; i < replicas.size(); i++) {
-            least = Math.min(least, matchPosition(replicas.get(i)));
+        for (long node : place.copies()) {
+            least = Math.min(least, matchPosition(node));
         }
-        if (!proposed.isEmpty()) {
-            for (long node : proposed) {
-                least = Math.min(least, matchPosition(node));
-            }
+        for (long node : proposed) {
+            least = Math.min(least, matchPosition(node));
         }
         return least;
     }

@@ -239,8 +239,8 @@ public final class ReplicaStore {
         for (CopyRecordProto record : change.getRecordsList()) {
             into.records.add(record);
         }
-        for (int i = 0; i < change.getDroppedCount(); i++) {
-            into.version += into.records.remove(change.getDropped(i)) ? 1 : 0;
+        for (long number : change.getDroppedList()) {
+            into.version += into.records.remove(number) ? 1 : 0;
         }
     }
 
