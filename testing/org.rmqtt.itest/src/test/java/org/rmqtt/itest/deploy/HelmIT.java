@@ -240,16 +240,20 @@ class HelmIT {
                         .toList());
     }
 
+    /** The value that the kubelet gives a variable. The pods have no labels, and the optional secrets do not exist. */
     private String value(JsonObject variable, String pod) throws Exception {
-        if (variable.has("value")) {
-            return variable.get("value").getAsString();
+        JsonObject source = variable.getAsJsonObject("valueFrom");
+        if (source == null) {
+            // The API server omits an empty value.
+            return variable.has("value") ? variable.get("value").getAsString() : "";
         }
-        JsonObject reference = variable.getAsJsonObject("valueFrom").getAsJsonObject("secretKeyRef");
-        if (reference != null && reference.has("optional")) {
-            return "";
+        if (source.has("fieldRef")) {
+            String field = source.getAsJsonObject("fieldRef").get("fieldPath").getAsString();
+            return field.equals("metadata.name") ? pod : "";
         }
-        return reference == null
-                ? pod
+        JsonObject reference = source.getAsJsonObject("secretKeyRef");
+        return reference.has("optional")
+                ? ""
                 : secret(
                         reference.get("name").getAsString(),
                         reference.get("key").getAsString());
