@@ -45,7 +45,7 @@ final class Brokers {
         this.home = home;
         this.folder = folder;
         this.tls = new TlsFiles(folder);
-        this.heap = Arrays.asList(heap.trim().split("\\s+"));
+        this.heap = heap.isBlank() ? List.of() : Arrays.asList(heap.trim().split("\\s+"));
     }
 
     /** Those of these names; one that is not installed is left out with a word about it. */

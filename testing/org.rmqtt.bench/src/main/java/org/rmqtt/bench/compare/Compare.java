@@ -82,8 +82,8 @@ public final class Compare implements Callable<Integer> {
 
     @Option(
             names = "--heap",
-            defaultValue = "-Xms512m -Xmx2g",
-            description = "JVM options of the brokers (default: ${DEFAULT-VALUE})")
+            defaultValue = "",
+            description = "JVM options of the brokers, such as -Xmx2g (default: the shipped settings)")
     private String heap;
 
     @Option(
