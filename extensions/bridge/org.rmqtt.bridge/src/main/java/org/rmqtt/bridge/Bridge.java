@@ -372,7 +372,7 @@ final class Bridge implements BridgeControl {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        site.inlet().close();
+        site.closeInlets();
         if (feed != null) {
             feed.close();
         }

@@ -21,7 +21,7 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
     private final Site site;
     private final DeadLetterStore<Feed> store;
 
-    /** Publishes the retries; it does not depend on the bridge's connection. */
+    /** The same for all retries of a step, so that none overtakes one that has failed. */
     private Inlet inlet;
 
     private long nextStepNanos = System.nanoTime();
@@ -29,7 +29,7 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
 
     BridgeDeadLetters(Site site, boolean onEveryNode) {
         this.site = site;
-        this.inlet = new Inlet(site);
+        this.inlet = site.deadLetterInlet();
         Table settings = site.settings();
         int max = settings.number("dead_letters.max_messages");
         int window = Math.max(1, Math.min(DeadLetterStore.MAX_LISTED, max / 2));
@@ -99,16 +99,12 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
         }
         isWoken = false;
         nextStepNanos = System.nanoTime() + STEP_NANOS;
-        if (inlet.hasFailed()) {
-            inlet.close();
-            inlet = new Inlet(site);
-        }
+        inlet = site.deadLetterInlet();
         store.step();
     }
 
     /** After the thread of the bridge has ended. The letters stay stored. */
     void close() {
-        inlet.close();
         store.feed().close();
     }
 }

@@ -459,10 +459,18 @@ final class Outlet {
         if (!parcel.load.isQueued()) {
             settle(parcel, Meters.Count.REFUSED);
         } else if (parcel.load.move(parcel, from, Stage.STORING)) {
-            site.inlet()
+            Inlet connection = site.inlet();
+            site.deadLetterInlet()
                     .deadLetter(Rejection.outgoing(parcel.published, parcel.route(), reason))
-                    .handle((stored, failure) ->
-                            failure == null ? settle(parcel, Meters.Count.REFUSED) : unstored.add(parcel));
+                    .whenComplete((stored, failure) -> {
+                        if (failure == null) {
+                            settle(parcel, Meters.Count.REFUSED);
+                        } else {
+                            unstored.add(parcel);
+                            // the next attempt waits for the reconnect backoff
+                            connection.fail(failure);
+                        }
+                    });
         }
     }
 

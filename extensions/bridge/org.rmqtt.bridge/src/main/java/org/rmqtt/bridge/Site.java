@@ -36,6 +36,7 @@ public final class Site {
     private final TlsProbe tlsProbe = new TlsProbe();
     private volatile Table settings;
     private volatile Inlet inlet;
+    private volatile Inlet deadLetterInlet;
     private volatile String node;
     private volatile Feed feed;
     private volatile LongSupplier oldestPending = () -> Long.MAX_VALUE;
@@ -56,6 +57,7 @@ public final class Site {
         this.trail = new Trail(name());
         this.node = Long.toString(runtime.nodeId());
         this.inlet = new Inlet(this);
+        this.deadLetterInlet = new Inlet(this);
     }
 
     /** The same for a connection beside that of the bridge. */
@@ -156,6 +158,20 @@ public final class Site {
     void renewInlet() {
         inlet.close();
         inlet = new Inlet(this);
+    }
+
+    /** For outgoing dead letters and for retries. It outlives a connection, whose end would leave their outcome unknown. Bridge thread only. */
+    Inlet deadLetterInlet() {
+        if (deadLetterInlet.hasFailed()) {
+            deadLetterInlet.close();
+            deadLetterInlet = new Inlet(this);
+        }
+        return deadLetterInlet;
+    }
+
+    void closeInlets() {
+        inlet.close();
+        deadLetterInlet.close();
     }
 
     void setFeed(Feed newFeed) {

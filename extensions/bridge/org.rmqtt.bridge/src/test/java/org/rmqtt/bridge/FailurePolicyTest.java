@@ -7,6 +7,7 @@ import static org.rmqtt.bridge.ModelBridge.SECOND;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,28 @@ class FailurePolicyTest {
 
         assertThat(bridge.written).containsExactly("first", "next");
         assertThat(bridge.deadLetters()).containsExactly("bad");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDeadLetterIsStoredOnceIfTheConnectionFailsMeanwhile(Kind kind) {
+        ModelBridge bridge = new ModelBridge(kind, 50);
+        bridge.storeConfirmation = new CompletableFuture<>();
+        bridge.publish("a", List.of("bad", "next"));
+        bridge.run(SECOND);
+        assertThat(bridge.deadLetters()).containsExactly("bad");
+
+        bridge.serverFailure = Failure.UNAVAILABLE;
+        bridge.isFailing = () -> true;
+        bridge.publish("a", List.of("last"));
+        bridge.run(SECOND);
+        bridge.storeConfirmation.complete(null);
+        bridge.isFailing = () -> false;
+        bridge.run(60 * SECOND);
+
+        assertThat(bridge.written).containsExactly("next", "last");
+        assertThat(bridge.deadLetters()).containsExactly("bad");
+        assertThat(bridge.feed.queue().messages()).isZero();
     }
 
     @ParameterizedTest

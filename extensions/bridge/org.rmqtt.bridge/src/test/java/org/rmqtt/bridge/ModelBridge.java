@@ -76,6 +76,9 @@ final class ModelBridge {
     Failure serverFailure = Failure.DISCONNECT;
     BooleanSupplier failsToStore = () -> false;
 
+    /** While it is incomplete, dead letters are stored but not confirmed. */
+    CompletableFuture<Void> storeConfirmation = CompletableFuture.completedFuture(null);
+
     long nanosPerMessage = 1000;
     int attempts;
     long now;
@@ -269,13 +272,17 @@ final class ModelBridge {
     }
 
     private final class Appender implements Publisher {
+        private final List<CompletableFuture<Void>> appends = new ArrayList<>();
+
         @Override
         public CompletionStage<Void> append(Feed target, Message message) {
             if (failsToStore.getAsBoolean()) {
                 return CompletableFuture.failedFuture(new IllegalStateException("no quorum"));
             }
             ((ModelFeed) target).add(message);
-            return CompletableFuture.completedFuture(null);
+            CompletableFuture<Void> append = storeConfirmation.copy();
+            appends.add(append);
+            return append;
         }
 
         @Override
@@ -289,6 +296,8 @@ final class ModelBridge {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            appends.forEach(append -> append.completeExceptionally(new IllegalStateException("closed")));
+        }
     }
 }
