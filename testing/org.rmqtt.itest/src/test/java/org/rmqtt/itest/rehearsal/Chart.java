@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Tools;
 
 /** The rendered Helm chart. It stands in for the kubelet; {@code HelmIT} installs the chart in a real API server. */
@@ -20,7 +19,8 @@ final class Chart {
     private final Production production;
     private final JsonObject resources;
 
-    Chart(Path directory, Production production) throws Exception {
+    /** Renders the chart of a source tree. */
+    Chart(Path tree, Path directory, Production production) throws Exception {
         this.production = production;
         Files.writeString(
                 directory.resolve("values.json"),
@@ -37,7 +37,7 @@ final class Chart {
                         Tools.server("kubernetes") + "/bin/helm",
                         "template",
                         "rmqtt",
-                        BrokerProcess.root().resolve("run/helm/rmqtt").toString(),
+                        tree.resolve("run/helm/rmqtt").toString(),
                         "-n",
                         "default",
                         "-f",

@@ -240,7 +240,9 @@ final class Site implements AutoCloseable {
                 // a pod copies its files from the ConfigMap again
                 node.raftKeys.clear();
                 publishAddresses();
-                new Chart(directory, production).startPod(node, variables);
+                // helm upgrade and helm rollback change the chart together with the image
+                Path release = node.isUpToDate() ? BrokerProcess.root() : ReleaseSteps.previousRelease();
+                new Chart(release, directory, production).startPod(node, variables);
             }
         }
     }
