@@ -81,6 +81,9 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     private volatile Ballast ballast;
     private volatile long freeBytes;
 
+    /** While the segments are being loaded and visited, compaction must not change them, and metrics would be partial. */
+    private volatile boolean isRecovering;
+
     private volatile boolean isClosing;
 
     /** Why nothing can be written; empty if it can. */
@@ -138,6 +141,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     public void recover(Visitor visitor) throws IOException {
         end();
         folder = opener.open();
+        isRecovering = true;
         store = new SegmentStore(folder, counts);
         try {
             ballast = new Ballast(folder);
@@ -154,6 +158,8 @@ public final class DiskJournal implements ResumableJournal, Closeable {
             store.close();
             store = null;
             throw e;
+        } finally {
+            isRecovering = false;
         }
         SegmentStore opened = store;
         Scrubber.start(opened, care, () -> store == opened && !isClosing);
@@ -365,7 +371,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
 
     private void care() {
         isCareDue.set(false);
-        if (store == null) {
+        if (store == null || isRecovering) {
             return;
         }
         if (!failure.isEmpty()) {
@@ -489,7 +495,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     public Map<String, Long> gauges() {
         Map<String, Long> gauges = new LinkedHashMap<>();
         SegmentStore open = store;
-        if (open != null) {
+        if (open != null && !isRecovering) {
             List<Segments.Use> uses = open.segments().uses();
             gauges.put("storage.records", open.segments().records());
             gauges.put("storage.segments", (long) uses.size());

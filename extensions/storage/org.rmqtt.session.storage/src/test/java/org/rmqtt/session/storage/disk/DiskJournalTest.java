@@ -14,6 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -127,6 +130,49 @@ class DiskJournalTest extends JournalContract {
             journal.append(() -> "second".getBytes(UTF_8));
         }
         assertThat(records(folder)).containsExactly("first", "second");
+    }
+
+    @Test
+    void nothingElseUsesTheSegmentsDuringRecovery() throws IOException {
+        List<Long> live = new ArrayList<>();
+        ScheduledExecutorService noCompaction = Executors.newSingleThreadScheduledExecutor();
+        noCompaction.shutdown();
+        try (DiskJournal journal = withSmallSegments(noCompaction)) {
+            journal.recover((number, record) -> {});
+            List<Long> all = new ArrayList<>();
+            for (int i = 0; i < 40; i++) {
+                all.add(journal.append(() -> new byte[1000]));
+                awaitKept(journal);
+            }
+            all.stream().filter(number -> number % 10 != 0).forEach(journal::drop);
+            all.stream().filter(number -> number % 10 == 0).forEach(live::add);
+        }
+
+        ScheduledThreadPoolExecutor care = new ScheduledThreadPoolExecutor(1);
+        care.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        List<Long> recovered = new ArrayList<>();
+        try (DiskJournal journal = withSmallSegments(care)) {
+            journal.recover((number, record) -> {
+                recovered.add(number);
+                String[] files = folder.toFile().list();
+                // a new quota starts a compaction
+                journal.setMostBytes(1L << 30);
+                CompletableFuture.runAsync(() -> {}, care).join();
+                assertThat(folder.toFile().list()).containsExactlyInAnyOrder(files);
+                assertThat(journal.gauges()).isEmpty();
+            });
+            assertThat(recovered).containsExactlyInAnyOrderElementsOf(live);
+            assertThat(journal.gauges()).containsEntry("storage.records", 4L);
+        }
+    }
+
+    private DiskJournal withSmallSegments(ScheduledExecutorService care) {
+        return new DiskJournal(
+                () -> new DiskFolder(folder),
+                WAITING_BYTES,
+                0,
+                8192,
+                name -> name.endsWith("-care") ? care : Executors.newSingleThreadScheduledExecutor());
     }
 
     private static void backUp(DiskJournal journal, Path target) throws Exception {
