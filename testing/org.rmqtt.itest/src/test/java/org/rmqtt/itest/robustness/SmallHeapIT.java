@@ -1,6 +1,7 @@
 package org.rmqtt.itest.robustness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -239,6 +240,7 @@ class SmallHeapIT {
         for (Peer mortal : mortals) {
             mortal.close();
         }
+        until("the wills are released", () -> figure("stats", "memory.messages.wills") == 0);
         try (Peer humble = Peer.of(5, "humble").will("will", "small", 0, false).connect(broker.port())) {
             humble.disconnect();
         }
