@@ -13,7 +13,7 @@ import org.rmqtt.bench.load.WorkerLoad;
 
 /** Work queues, compared with a shared subscription of persistent sessions. A lost message fails the run. */
 final class QueueWorkloads {
-    /** The broker's plug-in and its file. The timeout is short, so that a hung worker's messages return during a run. */
+    /** The broker's plug-in and its file. The timeout is long, or the broker would disconnect the hung worker during a run. */
     static final Map<String, String> PLUGINS = Map.of(
             "rmqtt-queue",
             Stream.of("clean", "persistent", "hung", "backlog")
@@ -22,7 +22,7 @@ final class QueueWorkloads {
                             [[queues]]
                             name = "%s"
                             topic_filter = "%s/#"
-                            ack_timeout = "3s"
+                            ack_timeout = "1h"
                             max_deliveries = 100
                             max_size = "10GB"
                             """

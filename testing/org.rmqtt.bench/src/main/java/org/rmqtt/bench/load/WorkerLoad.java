@@ -22,6 +22,7 @@ public final class WorkerLoad implements AutoCloseable {
     private final Selector selector = Selector.open();
     private final List<LoadConnection> publishers = new ArrayList<>();
     private final List<LoadConnection> workers = new ArrayList<>();
+    private final List<LoadConnection> hungWorkers = new ArrayList<>();
     /** The numbers that have reached any worker, even a hung one. */
     private final BitSet delivered = new BitSet();
 
@@ -55,6 +56,7 @@ public final class WorkerLoad implements AutoCloseable {
                     new Events(i < hung), selector, address(i), name + "-worker" + i, null, 1, isClean);
             if (i < hung) {
                 worker.hang();
+                hungWorkers.add(worker);
             }
             worker.subscribe(filter, 1);
             workers.add(worker);
@@ -88,8 +90,11 @@ public final class WorkerLoad implements AutoCloseable {
         return workers.isEmpty() ? acknowledged : Math.min(acknowledged, deliveredCount);
     }
 
-    /** Waits until a worker has acknowledged each message, and fails if one is lost. */
+    /** Disconnects the hung workers, waits until another has acknowledged each message, and fails if one is lost. */
     public void awaitProcessed() throws IOException {
+        for (LoadConnection worker : hungWorkers) {
+            worker.close();
+        }
         await("all messages", () -> processedCount == sent);
     }
 
