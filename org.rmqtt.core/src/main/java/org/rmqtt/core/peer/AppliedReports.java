@@ -7,50 +7,60 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.env.Environment;
 
 /**
- * What other nodes have said that they have applied, and who waits until all have. A node that has fallen silent is not waited for: it
- * could not say so, and the clients of a dead node subscribe elsewhere just then. No more wait than SUBSCRIBEs are under way. Any thread.
+ * Tracks the log index that each other node has applied, so that a SUBACK can wait for all of them. At most one wait is pending per
+ * SUBSCRIBE in flight. Thread-safe.
+ *
+ * <p>A node that seems to have crashed is not awaited, because its clients subscribe elsewhere just then. A broken connection alone is no
+ * evidence of a crash: the node may still accept messages, and would route them without the subscription.
  */
 public final class AppliedReports {
-    private final Environment env;
-    private final Map<Long, Long> applied = new HashMap<>();
-    private final PriorityQueue<Wait> waits = new PriorityQueue<>(Comparator.comparingLong(Wait::index));
-    private final LongPredicate isHeard;
+    /** Longer than the interval of heartbeats, which carry a report. */
+    private static final long REPORT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    /** One timer serves all: a lower index has waited longer. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LongSupplier nanoTime;
+    private final LongPredicate isUp;
+    private final LongPredicate isReachable;
+    private final Map<Long, Report> reports = new HashMap<>();
+    private final PriorityQueue<Wait> waits = new PriorityQueue<>(Comparator.comparingLong(Wait::index));
+
+    /** One timer serves all waits: a lower index has waited longer. */
     private boolean hasTimer;
+
+    private record Report(long index, long receivedNanos) {}
 
     private record Wait(long index, SessionLoop loop, Runnable then, long dueNanos, Runnable onTimeout) {}
 
-    /** Waits only for nodes that are up and not silent. One that was declared down may still report, and never catch up. */
-    AppliedReports(Environment env, LongPredicate isHeard) {
-        this.env = env;
-        this.isHeard = isHeard;
+    AppliedReports(LongSupplier nanoTime, LongPredicate isUp, LongPredicate isReachable) {
+        this.nanoTime = nanoTime;
+        this.isUp = isUp;
+        this.isReachable = isReachable;
     }
 
-    /** A node has said where it is. */
+    /** Records a node's report. */
     synchronized void applied(long nodeId, long index) {
-        applied.put(nodeId, index);
+        reports.put(nodeId, new Report(index, nanoTime.getAsLong()));
         check();
     }
 
     synchronized void gone(long nodeId) {
-        applied.remove(nodeId);
+        reports.remove(nodeId);
         check();
     }
 
     synchronized void retain(Collection<Long> nodes) {
-        applied.keySet().retainAll(nodes);
-        nodes.forEach(node -> applied.putIfAbsent(node, 0L));
+        reports.keySet().retainAll(nodes);
+        nodes.forEach(this::track);
         check();
     }
 
-    /** Where a node was when it was last heard of. */
-    public synchronized long of(long nodeId) {
-        return applied.getOrDefault(nodeId, 0L);
+    private void track(long nodeId) {
+        reports.computeIfAbsent(nodeId, id -> new Report(0, nanoTime.getAsLong()));
     }
 
     /**
@@ -60,8 +70,8 @@ public final class AppliedReports {
      */
     public synchronized void whenAll(
             Collection<Long> nodes, long index, SessionLoop loop, Runnable then, long millis, Runnable onTimeout) {
-        nodes.forEach(node -> applied.putIfAbsent(node, 0L));
-        waits.add(new Wait(index, loop, then, env.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), onTimeout));
+        nodes.forEach(this::track);
+        waits.add(new Wait(index, loop, then, nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(millis), onTimeout));
         check();
         setTimer();
     }
@@ -70,13 +80,14 @@ public final class AppliedReports {
         Wait first = waits.peek();
         if (first != null && !hasTimer) {
             hasTimer = true;
-            first.loop().schedule(this::giveUp, first.dueNanos() - env.nanoTime(), TimeUnit.NANOSECONDS);
+            first.loop().schedule(this::poll, POLL_NANOS, TimeUnit.NANOSECONDS);
         }
     }
 
-    private synchronized void giveUp() {
+    private synchronized void poll() {
         hasTimer = false;
-        long now = env.nanoTime();
+        check();
+        long now = nanoTime.getAsLong();
         while (!waits.isEmpty() && now - waits.peek().dueNanos() >= 0) {
             Wait late = waits.poll();
             late.loop().execute(late.onTimeout());
@@ -85,8 +96,8 @@ public final class AppliedReports {
         setTimer();
     }
 
-    /** Lets those go on who need not wait any more; to be called when a node has fallen silent, too. */
-    synchronized void check() {
+    /** Completes the waits that no awaited node holds back. */
+    private void check() {
         if (waits.isEmpty()) {
             return;
         }
@@ -104,11 +115,17 @@ public final class AppliedReports {
 
     private long lowestApplied() {
         long lowest = Long.MAX_VALUE;
-        for (Map.Entry<Long, Long> node : applied.entrySet()) {
-            if (isHeard.test(node.getKey())) {
-                lowest = Math.min(lowest, node.getValue());
+        for (Map.Entry<Long, Report> node : reports.entrySet()) {
+            if (isAwaited(node.getKey(), node.getValue())) {
+                lowest = Math.min(lowest, node.getValue().index());
             }
         }
         return lowest;
+    }
+
+    /** A node that was declared down may still report, and never catch up. */
+    private boolean isAwaited(long nodeId, Report last) {
+        return isUp.test(nodeId)
+                && (isReachable.test(nodeId) || nanoTime.getAsLong() - last.receivedNanos() < REPORT_TIMEOUT_NANOS);
     }
 }

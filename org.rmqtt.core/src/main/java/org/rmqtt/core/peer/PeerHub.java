@@ -97,7 +97,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         this.routing = routing;
         this.counters = counters;
         this.env = nodeDelivery.journal().env();
-        this.reports = new AppliedReports(env, this::hears);
+        this.reports = new AppliedReports(env::nanoTime, peers::containsKey, this::hears);
         this.progress = new PeerProgress(env);
         this.bulkRate = new TransferRate(env, () -> settings.bulkRate());
         this.lanes = new LaneSet[loops.size()];
@@ -279,7 +279,6 @@ public final class PeerHub implements PeerListener, StateObserver {
         change.accept(silence);
         if (before != silence.isOver()) {
             LOG.debug("Node {} {}", node, before ? "is unresponsive" : "is responding again");
-            reports.check();
             silenceListener.run();
         }
     }

@@ -214,8 +214,11 @@ class LinkIT {
             nodes.links().rename(3);
             one.publish("name/x", "after", 1);
             assertThat(three.next()).isEqualTo("name/x=after");
-            // the log reaches it too
             try (Client two = Client.clean("name-2", nodes.port(2))) {
+                // each node resolves the name by itself
+                two.publish("name/x", "also", 1);
+                assertThat(three.next()).isEqualTo("name/x=also");
+                // the log reaches it too
                 two.subscribe("name/y", 1);
                 three.publish("name/y", "back", 1);
                 assertThat(two.next()).isEqualTo("name/y=back");

@@ -77,6 +77,37 @@ class PartialFaultsTest extends ClusterScenario {
     }
 
     @Seeded
+    void aSubAckWaitsForALiveNodeWhoseConnectionsWereReset(long seed) {
+        start(seed, 3);
+        SimClient subscriber = clean("subscriber", 2);
+        SimClient publisher = clean("publisher", 3);
+        cluster.node(3).applier().setStalled(true);
+        subscriber.subscribe("t", QoS.EXACTLY_ONCE);
+        cluster.scheduler().runFor(2000);
+
+        cluster.network().reset(2, 3);
+        cluster.scheduler().afterMillis(2000, () -> cluster.node(3).applier().setStalled(false));
+        until("the SUBACK arrives", subscriber::isQuiet);
+        publish(publisher, "t", "after the SUBACK");
+
+        expect(subscriber, "after the SUBACK");
+    }
+
+    @Seeded
+    void aSubAckDoesNotWaitUntilACrashedNodeIsDeclaredDown(long seed) {
+        start(seed, 3);
+        long leader = cluster.log().leader();
+        long crashed = leader % 3 + 1;
+        SimClient subscriber = clean("subscriber", leader);
+
+        cluster.node(crashed).kill();
+        subscriber.subscribe("t", QoS.EXACTLY_ONCE);
+
+        within(2000, "the SUBACK arrives", subscriber::isQuiet);
+        assertThat(incarnation(crashed)).isNotNull();
+    }
+
+    @Seeded
     void aNodeThatRestartsBehindADetourBecomesAReplicaAgain(long seed) {
         SimCluster.Settings usual = SimCluster.Settings.of(3);
         create(
