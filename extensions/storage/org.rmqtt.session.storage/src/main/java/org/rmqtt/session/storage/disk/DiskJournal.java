@@ -77,8 +77,8 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     private volatile SegmentStore store;
     private volatile GroupCommit groups;
 
-    private volatile Quota quota;
     private volatile Ballast ballast;
+    private volatile long totalBytes;
     private volatile long freeBytes;
 
     /** While the segments are being loaded and visited, compaction must not change them, and metrics would be partial. */
@@ -145,7 +145,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
         store = new SegmentStore(folder, counts);
         try {
             ballast = new Ballast(folder);
-            quota = Quota.of(mostBytes, folder.total());
+            totalBytes = folder.total();
             freeBytes = folder.free();
             store.useIndexes(
                     visitor instanceof SummaryVisitor summaries ? summaries.summarizer() : record -> Optional.empty(),
@@ -355,8 +355,12 @@ public final class DiskJournal implements ResumableJournal, Closeable {
 
     // ---- room
 
+    private Quota quota() {
+        return Quota.of(mostBytes, totalBytes);
+    }
+
     private long segmentBytes() {
-        return Math.min(maxSegmentBytes, quota.segmentBytes());
+        return Math.min(maxSegmentBytes, quota().segmentBytes());
     }
 
     private void takeCare(int seconds) {
@@ -378,7 +382,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
             ballast.release();
         }
         try {
-            quota = Quota.of(mostBytes, folder.total());
+            totalBytes = folder.total();
             while (!isClosing && store.compact(segmentBytes(), !shortage.isEmpty())) {
                 measure();
                 index(store, DiskJournal::isMostlyLive);
@@ -425,7 +429,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
 
     /** An index must not take the space that a full journal needs to drain. */
     private boolean hasRoomForIndex() {
-        return !quota.isUsedUp(store.segments().bytes(), true) && freeBytes >= quota.minFree(true);
+        return !quota().isUsedUp(store.segments().bytes(), true) && freeBytes >= quota().minFree(true);
     }
 
     /** A journal with a single segment has nothing to compact, and so needs no ballast. */
@@ -433,7 +437,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
         if (!isClosing
                 && failure.isEmpty()
                 && store.segments().count() > 1
-                && ballast.resize(Math.min(segmentBytes(), quota.leastFree()), quota.minFree(true))) {
+                && ballast.resize(Math.min(segmentBytes(), quota().leastFree()), quota().minFree(true))) {
             takeCare(1);
         }
     }
@@ -445,7 +449,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
 
     /** Two threads look, and one after the other, so that the last to look is right. */
     private synchronized void checkQuota() {
-        Quota now = quota;
+        Quota now = quota();
         String before = shortage;
         long used = store.segments().bytes();
         String found = "";
