@@ -75,6 +75,13 @@ public final class ReplicaStore {
         boolean isEmpty() {
             return held == null && incoming == null && surrender == null;
         }
+
+        /** Whether the primary has sent the replica in this configuration: it may be about to name this node, and would not learn of a drop. */
+        boolean isCurrent(InboxPlace now) {
+            return Stream.of(held, incoming)
+                    .anyMatch(each ->
+                            each != null && each.term == now.term() && each.configuration >= now.configuration());
+        }
     }
 
     /**
@@ -440,13 +447,16 @@ public final class ReplicaStore {
         if (retained.containsKey(inbox)) {
             return;
         }
-        places.computeIfPresent(inbox, (id, place) -> {
-            drop(place.held);
-            drop(place.incoming);
-            place.held = null;
-            place.incoming = null;
-            return place.isEmpty() ? null : place;
-        });
+        places.computeIfPresent(inbox, (id, place) -> clear(place));
+    }
+
+    /** Drops the records of an inbox; returns null if nothing else is pending for it. */
+    private Place clear(Place place) {
+        drop(place.held);
+        drop(place.incoming);
+        place.held = null;
+        place.incoming = null;
+        return place.isEmpty() ? null : place;
     }
 
     // ---- for the journal
@@ -513,9 +523,12 @@ public final class ReplicaStore {
                 .forEach(client -> known.put(client.inbox().id(), client));
         for (long inbox : List.copyOf(places.keySet())) {
             ClientRecord client = known.get(inbox);
-            if (client == null || client.inbox().isDroppedBy(ownNode) && !isCurrent(client.inbox())) {
-                forget(inbox);
-            }
+            places.computeIfPresent(
+                    inbox,
+                    (id, place) ->
+                            client == null || client.inbox().isDroppedBy(ownNode) && !place.isCurrent(client.inbox())
+                                    ? clear(place)
+                                    : place);
         }
         // these began while this node was joining, or inside a snapshot
         known.values().stream()
@@ -523,15 +536,22 @@ public final class ReplicaStore {
                 .forEach(client -> begin(client));
     }
 
-    /** Whether the primary has sent the replica in this configuration: it may be about to name this node, and would not learn of a drop. */
-    private boolean isCurrent(InboxPlace now) {
-        boolean[] is = new boolean[1];
-        places.computeIfPresent(now.id(), (id, place) -> {
-            is[0] = Stream.of(place.held, place.incoming)
-                    .anyMatch(each ->
-                            each != null && each.term == now.term() && each.configuration >= now.configuration());
-            return place;
+    /**
+     * Drops the outdated records of a session whose primary is its only replica. They would otherwise stay as the last resort.
+     *
+     * @param inbox the id of the session's inbox
+     */
+    public void dropOutdated(String clientId, long inbox) {
+        places.computeIfPresent(inbox, (id, place) -> {
+            // read under the lock, because the primary may begin to fill this node at any time
+            ClientRecord client = isRewound.getAsBoolean() ? null : clients.apply(clientId);
+            InboxPlace now = client == null ? null : client.inbox();
+            boolean isOutdated = now != null
+                    && now.id() == id
+                    && now.copies().equals(List.of(client.owner().id()))
+                    && now.validUpTo(ownNode) == 0
+                    && !place.isCurrent(now);
+            return isOutdated ? clear(place) : place;
         });
-        return is[0];
     }
 }

@@ -114,6 +114,41 @@ class ReplicaStoreTest {
         assertThat(third.held()).hasSize(isReconfigured ? 0 : 1);
     }
 
+    /** A primary that is filling this node counts on its confirmation, and may name it at any time. */
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 1"})
+    void aRemovedFollowerDropsItsOutdatedReplicaUnlessItIsBeingFilledAgain(boolean isFilledAgain, int held) {
+        BrokerState state = stateWithClientOnNode1();
+        ClientRecord client = state.client("c");
+        InboxPlace place = client.inbox();
+        ReplicaStore second = new ReplicaStore(
+                2, new NodeJournal(new SeededEnvironment(1)), state::client, () -> false, Runnable::run);
+        CopyChangeProto all = CopyChangeProto.newBuilder()
+                .setInbox(place.id())
+                .setTerm(place.term())
+                .setClientId("c")
+                .setBegin(ReplicaStore.ANEW)
+                .addRecords(entry(1))
+                .setWhole(true)
+                .build();
+        second.take(all);
+        second.dropOutdated("c", place.id());
+        assertThat(second.held()).as("while it is a replica").hasSize(1);
+        state.apply(
+                state.appliedIndex() + 1,
+                new Command.Keep(
+                        client.owner(),
+                        List.of(client.owner()),
+                        List.of(new Command.Inbox("c", place.configuration()))));
+        if (isFilledAgain) {
+            second.take(all);
+        }
+
+        second.dropOutdated("c", place.id());
+
+        assertThat(second.held()).hasSize(held);
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 1", "3, 0"})
     void theRecordsOfALateSurrenderAreDroppedIfTheNodeIsNoReplicaAnyMore(long node, int held) {

@@ -19,6 +19,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.env.Environment;
@@ -83,6 +84,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     private final PeerHub hub;
     private final LongSupplier room;
     private final ReplicaStore store;
+    private final OutdatedReplicas outdated;
     private final ReplicaJournal kept;
     private final LoopReplicator[] copies;
     private final ReplicaPlacement keeper;
@@ -149,6 +151,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         MemoryBudget budget = nodeDelivery.on(loops.get(0)).memory().budget();
         this.room = () -> budget.hasPlenty() ? budget.free() : 0;
         this.store = new ReplicaStore(ownNode, nodeDelivery.journal(), clients, hub::isStateRewound, thread);
+        this.outdated = new OutdatedReplicas(store, allClients);
         this.level = level;
         this.zones = zones;
         this.backfillServer = new BackfillServer(ownNode, store);
@@ -280,8 +283,10 @@ public final class InboxMover implements StateObserver, Inboxes {
             List<NodeRef> heard =
                     hub.peers().stream().filter(node -> hub.hears(node.id())).toList();
             keeper.look(hub.own(), heard, zones.get(), policy, journal().clusterCapacity());
+            outdated.review(journal().clusterCapacity(), heard);
         } else {
             keeper.forget();
+            outdated.review(ClusterCapacity.AVAILABLE, List.of());
         }
     }
 
@@ -375,6 +380,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     public void placed(ClientRecord client) {
 
         store.placed(client);
+        outdated.check(client);
         keeper.placed(client);
         hasPlaced = true;
         Session session = client.owner().id() == ownNode ? registry.get(client.clientId()) : null;

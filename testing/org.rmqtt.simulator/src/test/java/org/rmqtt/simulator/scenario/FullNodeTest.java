@@ -174,6 +174,40 @@ class FullNodeTest extends BroadcastScenario {
         until("the third replica is back", () -> place("large").copies().size() == 3);
     }
 
+    private void startWithOneRequiredReplica() {
+        start(new SimCluster.Settings(2, Duration.ofSeconds(5), 64 << 20, 256 << 20, new ReplicaPolicy(2, 1)));
+    }
+
+    @Test
+    void aFullFollowerThatIsRemovedFreesItsReplicaAndBecomesOneAgain() {
+        startWithOneRequiredReplica();
+        cluster.node(2).setQuota(QUOTA);
+        SimClient large = offline("large", 1);
+        assertThat(flood("large", 2 * QUOTA)).isTrue();
+        drain(large, 1);
+
+        assertRecovers("large");
+        until("the second replica is back", () -> place("large").copies().size() == 2);
+    }
+
+    @Test
+    void anOutdatedReplicaIsFreedWhenItsNodeBecomesFullLater() {
+        startWithOneRequiredReplica();
+        SimClient large = offline("large", 1);
+        assertThat(flood("large", 2 * QUOTA)).isTrue();
+        Runnable heal = cluster.network().cutLanes(1, 2);
+        assertThat(accepts("large")).isTrue();
+        assertThat(place("large").copies()).containsExactly(1L);
+
+        cluster.node(2).setQuota(QUOTA);
+        until("node 2 is full", cluster.node(2)::isStorageFull);
+        heal.run();
+        drain(large, 1);
+
+        assertRecovers("large");
+        until("the second replica is back", () -> place("large").copies().size() == 2);
+    }
+
     @Test
     void withoutAReplacementPublishersAreRejected() {
         start(2);
