@@ -22,6 +22,8 @@ import org.rmqtt.itest.fixture.RawClient;
 @Tag("long")
 class LinkIT {
     private static final int QOS_1 = 2;
+    private static final int QOS_2 = 4;
+    private static final int DUP = 8;
 
     @TempDir
     static Path directory;
@@ -67,12 +69,13 @@ class LinkIT {
             publisher.patience(30_000);
             far.subscribe("ack/far", 1);
             near.subscribe("ack/near", 1);
-            cut(Mode.CUT, 2, 3);
+            // also from node 1, which would relay the message
+            cut(Mode.CUT, 3, 1, 2);
             publisher.publish3(QOS_1, "ack/far", 1, "1");
             publisher.publish3(QOS_1, "ack/near", 2, "2");
             assertThat(near.next()).isEqualTo("ack/near=2");
             publisher.expectNothing();
-            cut(Mode.OPEN, 2, 3);
+            cut(Mode.OPEN, 3, 1, 2);
             assertThat(publisher.expect(4).shortAt(0)).isEqualTo(1);
             assertThat(publisher.expect(4).shortAt(0)).isEqualTo(2);
             assertThat(far.next()).isEqualTo("ack/far=1");
@@ -179,28 +182,31 @@ class LinkIT {
         }
     }
 
+    /** The publisher resends its unacknowledged messages, as MQTT requires of a resumed session. */
     @Test
     void whatAClientPublishesAfterItsMoveComesAfterWhatItHasPublishedBefore() throws Exception {
-        try (Client far = Client.clean("own-far", nodes.port(3));
-                Client before = Client.durable("own", nodes.port(2));
-                RawClient after = new RawClient(nodes.port(1))) {
-            far.subscribe("own/x", 1);
+        try (Client far = Client.durable("own-far", nodes.port(3));
+                Client near = Client.clean("own-near", nodes.port(2));
+                RawClient before = RawClient.connect3(nodes.port(2), "own", false)) {
+            far.subscribe("own/x", 2);
+            near.subscribe("own/near", 2);
             cut(Mode.CUT, 2, 3);
-            before.send("own/x", "1", 1, false);
-            try (Client near = Client.clean("own-near", nodes.port(2))) {
-                near.subscribe("own/near", 1);
-                before.send("own/near", "taken", 1, false);
-                assertThat(near.next()).isEqualTo("own/near=taken");
+            before.publish3(QOS_2, "own/x", 1, "1");
+            before.publish3(QOS_2, "own/near", 2, "accepted");
+            assertThat(near.next()).isEqualTo("own/near=accepted");
+
+            try (RawClient after = RawClient.connect3(nodes.port(1), "own", false)) {
+                after.publish3(QOS_2 | DUP, "own/x", 1, "1");
+                after.publish3(QOS_2 | DUP, "own/near", 2, "accepted");
+                after.publish3(QOS_2, "own/x", 3, "2");
+                assertThat(far.next(2)).containsExactly("own/x=1", "own/x=2");
             }
-            after.patience(30_000);
-            after.send(0x10, RawClient.connectBody5("own", false));
-            before.awaitDisconnected();
+
+            // the original, which node 2 may still send, is filtered as a duplicate
             cut(Mode.OPEN, 2, 3);
-            after.expectConnAck(0);
-            after.send(
-                    0x32, new RawClient.Body().text("own/x").number(7).bytes(0).raw(new byte[] {'2'}));
-            assertThat(far.next()).isEqualTo("own/x=1");
-            assertThat(far.next()).isEqualTo("own/x=2");
+            near.publish("own/x", "end", 2);
+            assertThat(far.next()).isEqualTo("own/x=end");
+            assertThat(far.rest()).isEmpty();
         }
     }
 
