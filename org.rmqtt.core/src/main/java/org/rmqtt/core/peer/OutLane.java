@@ -81,6 +81,7 @@ final class OutLane {
     private long timedItem = NO_ITEM;
 
     private long timedItemNanos;
+    private boolean isTimedItemAlone;
 
     private boolean suspected;
     private boolean hasLeft;
@@ -211,10 +212,13 @@ final class OutLane {
                 && !linger.isLingering()
                 && !unsent.isEmpty()
                 && frames.size() < hub.settings().windowFrames()) {
+            // when the window limits an idle lane, one item goes ahead to measure the distance
+            boolean measures = sent.isEmpty() && window.isExceededBy(unsent.size(), bytes - parkedBytes);
+            int maxCount = measures ? 1 : hub.settings().batchSize();
             int size = 0;
             int count = 0;
             for (Iterator<Outgoing> next = unsent.iterator();
-                    next.hasNext() && count < hub.settings().batchSize() && size < MAX_FRAME_BYTES;
+                    next.hasNext() && count < maxCount && size < MAX_FRAME_BYTES;
                     count++) {
                 size += next.next().size();
             }
@@ -236,6 +240,7 @@ final class OutLane {
             if (timedItem == NO_ITEM) {
                 timedItem = frame.lastItem();
                 timedItemNanos = frame.sentNanos();
+                isTimedItemAlone = sent.size() == 1;
             }
         }
     }
@@ -263,6 +268,7 @@ final class OutLane {
         }
         if (timedItem != NO_ITEM && timedItem <= upTo) {
             hub.forwardLatency().record(progressNanos - timedItemNanos);
+            window.onRoundTrip(progressNanos - timedItemNanos, isTimedItemAlone);
             timedItem = NO_ITEM;
         }
         if (!parked.isEmpty()) {

@@ -40,6 +40,7 @@ public final class SimNetwork {
     private final Dice dice;
     private final Coverage coverage;
     private final int latencyMicros;
+    private long distanceNanos;
     private boolean hasSpikes = true;
 
     /** How many faults cut the path from one node to another. */
@@ -106,9 +107,16 @@ public final class SimNetwork {
     }
 
     /** How long a packet takes, in nanoseconds. */
+    /** Adds a delay in each direction between all nodes. */
+    public void setDistanceMillis(long millis) {
+        distanceNanos = millis * 1_000_000;
+    }
+
     long latency() {
-        return 1000L
-                * dice.between(latencyMicros / 4, dice.oneIn(40) && hasSpikes ? 20 * latencyMicros : latencyMicros);
+        return distanceNanos
+                + 1000L
+                        * dice.between(
+                                latencyMicros / 4, dice.oneIn(40) && hasSpikes ? 20 * latencyMicros : latencyMicros);
     }
 
     /** Sets whether one packet in 40 takes up to 20 times as long, which is the default. */

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.simulator.kernel.SimLoop;
@@ -55,6 +56,28 @@ class FairPublishersTest extends ClusterScenario {
         setStalled(2, false);
         until("nothing is dropped", () -> reader.deliveries().size() == 2010);
         assertThat(reader.received().indexOf("light9")).isLessThan(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {125, 250})
+    void aDistantNodeDoesNotDelayABurstToALocalSubscriber(int distanceMillis) {
+        start(3);
+        SimClient remote = clean("remote", 2);
+        subscribe(remote, "t", QoS.AT_MOST_ONCE);
+        SimClient local = nearby("local");
+        subscribe(local, "t", QoS.AT_MOST_ONCE);
+        SimClient publisher = nearby("publisher");
+        cluster.network().setDistanceMillis(distanceMillis);
+
+        // the first burst has to measure the new distance
+        for (int millis : new int[] {9 * distanceMillis, 50}) {
+            int total = local.deliveries().size() + 3000;
+            IntStream.range(total - 3000, total).forEach(i -> publisher.publish("t", "m" + i, QoS.AT_MOST_ONCE));
+            cluster.scheduler().runFor(millis);
+            assertThat(local.deliveries().size()).isEqualTo(total);
+            until("the other node has all", () -> remote.deliveries().size() == total);
+            cluster.scheduler().runFor(5000);
+        }
     }
 
     @Test
