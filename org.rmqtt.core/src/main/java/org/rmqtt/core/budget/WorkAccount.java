@@ -50,12 +50,12 @@ public final class WorkAccount {
 
     /** Whether the owner must {@link #suspend}, because it has used its steps or the round has used its time. */
     public boolean isExhausted() {
-        return hasUsed(budget.isOverdue() ? budget.quantum() : budget.allowance());
+        return hasUsed(budget.isOverdue() ? budget.quantum() : budget.allowance(this));
     }
 
     /** The same without the time limit, for work whose cost is known. */
     public boolean isOutOfSteps() {
-        return hasUsed(budget.allowance());
+        return hasUsed(budget.allowance(this));
     }
 
     private boolean hasUsed(int steps) {

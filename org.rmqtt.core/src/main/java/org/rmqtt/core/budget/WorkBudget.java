@@ -19,6 +19,8 @@ public final class WorkBudget {
 
     private static final int QUANTA_PER_ROUND = 64;
 
+    private static final int OVERDRAFT_ROUNDS = 4;
+
     /** Steps do not cover plug-ins, cold code and a busy machine, so a round also has a time limit. */
     private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -34,6 +36,8 @@ public final class WorkBudget {
     /** Bounded by the number of accounts. */
     private final FairQueue<WorkAccount> suspended =
             new FairQueue<>(Integer.MAX_VALUE, Long.MAX_VALUE, WorkAccount::resume);
+
+    private final WorkAccount overdraft = new WorkAccount(this);
 
     private int round;
     private int share;
@@ -65,12 +69,20 @@ public final class WorkBudget {
         return quantum;
     }
 
+    /** The account for work that cannot be resumed later. It has four times the steps of a round, for all clients together. */
+    public WorkAccount overdraft() {
+        return overdraft;
+    }
+
     int round() {
         return round;
     }
 
     /** The steps that one account may use in this round. */
-    int allowance() {
+    int allowance(WorkAccount account) {
+        if (account == overdraft) {
+            return OVERDRAFT_ROUNDS * roundSteps;
+        }
         return spent >= roundSteps ? quantum : share;
     }
 

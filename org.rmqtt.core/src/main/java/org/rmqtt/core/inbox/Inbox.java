@@ -53,6 +53,7 @@ public final class Inbox {
     private ReceivedPublishes received;
     private Checkpoints checkpoints;
     private UnloadedInflight unloaded;
+    private DroppedNumbers dropped;
 
     /**
      * An inbox that stores nothing yet.
@@ -67,6 +68,10 @@ public final class Inbox {
     /** The log, or null. */
     public InboxLog log() {
         return log;
+    }
+
+    LoopInboxes loop() {
+        return loop;
     }
 
     LoopJournal journal() {
@@ -356,6 +361,24 @@ public final class Inbox {
             duplicates.addRecent(number);
         }
         return true;
+    }
+
+    /** An entry is about to be settled without having been sent. The duplicate filter covers those that are delivered once. */
+    public void dropping(InboxEntry entry) {
+        Message message = entry.message();
+        if (log != null
+                && log.mayCheckpoint()
+                && message.number() != 0
+                && !MessageHeader.isOnce(message)
+                && journal().node().env().currentTimeMillis() - message.createdMillis()
+                        < DroppedNumbers.LIFETIME_MILLIS) {
+            dropped().add(MessageNumbers.of(message, entry.share()));
+        }
+    }
+
+    DroppedNumbers dropped() {
+        dropped = dropped == null ? new DroppedNumbers(this) : dropped;
+        return dropped;
     }
 
     /** Settles the entry of a duplicate when the original is committed, so that the duplicate's publisher waits for that. */

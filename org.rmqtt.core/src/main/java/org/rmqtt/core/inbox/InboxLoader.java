@@ -249,7 +249,12 @@ public final class InboxLoader {
                 case TAKEN -> inbox.duplicates().restore(number, record, log);
                 case RECEIVED -> inbox.received().restore(number, record.getReceived());
                 case CHECKPOINT -> {
-                    inbox.checkpoints().restore(number);
+                    if (DroppedNumbers.isList(record.getCheckpoint())) {
+                        record.getCheckpoint().getRecentList().forEach(dropped -> addRecent(inbox, dropped));
+                        inbox.dropped().track(number);
+                    } else {
+                        inbox.checkpoints().restore(number);
+                    }
                     checkpoint = record.getCheckpoint().getUpTo() > checkpoint.getUpTo()
                             ? record.getCheckpoint()
                             : checkpoint;

@@ -179,17 +179,48 @@ public final class Outbound {
 
     /** A message has been routed to this session; {@code share} is the shared subscription by which it came, or null. */
     void accept(Message message, QoS granted, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
-        if (!queuePolicy.wants(message, share) || share == null && session.hasGotFromStore(message)) {
+        if (!isWanted(message, share)) {
             return;
+        }
+        if (debt == null) {
+            send(message, granted, retain, subscriptionIds, frames, share);
+        } else {
+            debt.acceptLive(new Queued(message, granted, retain, subscriptionIds, share));
+        }
+    }
+
+    /** A retained message of a replay. */
+    void acceptRetained(Message message, QoS granted, int[] subscriptionIds) {
+        if (isWanted(message, null)) {
+            send(message, granted, true, subscriptionIds, null, null);
+        }
+    }
+
+    private boolean isWanted(Message message, Share share) {
+        if (!queuePolicy.wants(message, share) || share == null && session.hasGotFromStore(message)) {
+            return false;
         }
         if (isUnreadable(message)) {
             // not passed on in a shared group, whose other members might pass it back
             SharedCopies.settled(session, share);
-            return;
+            return false;
         }
-        if (debt != null && !message.retain()) {
-            debt.sendBefore(message);
+        return true;
+    }
+
+    /** Whether an MQTT client is connected, and no stored messages have to go first. */
+    boolean isLive() {
+        return connection != null && held == null && !connection.info().isInner();
+    }
+
+    private void releaseLive() {
+        if (debt != null) {
+            debt.releaseLive();
         }
+    }
+
+    /** Sends or queues a message whose turn has come. */
+    void send(Message message, QoS granted, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
         QoS qos = granted == QoS.AT_MOST_ONCE && queuePolicy.persistsQos0() ? QoS.AT_LEAST_ONCE : granted;
         boolean isStored = session.inbox().stores(qos);
         boolean atOnce = held == null
@@ -382,6 +413,7 @@ public final class Outbound {
     /** Others need the memory that this session has beyond its part. */
     void shed() {
         assert session.loop().isInside();
+        releaseLive();
         queue.shed();
     }
 
@@ -414,6 +446,9 @@ public final class Outbound {
     void missed(Queued entry) {
         queuePolicy.dropped(1);
         SharedCopies.settled(session, entry.share());
+        if (entry.stored() != null) {
+            session.inbox().dropping(entry.stored());
+        }
         settle(entry.stored());
         if (debt != null) {
             debt.missed(entry);
@@ -619,6 +654,7 @@ public final class Outbound {
         inflight.detach();
         tokens = null;
         memory.taken();
+        releaseLive();
     }
 
     /** The node has another journal: what only the previous one had is lost. */
@@ -631,6 +667,7 @@ public final class Outbound {
     /** Holds new messages until {@link #release}. */
     void hold() {
         assert session.loop().isInside();
+        releaseLive();
         held = held == null ? new HeldMessages(this, false) : held;
     }
 

@@ -48,6 +48,7 @@ final class RetainedDebt {
     private final Session session;
     private final RetainedMessages store;
     private final WorkAccount account;
+    private final RetainedFirst order;
 
     /** By {@link RetainedReplay#key}, in the order of the subscriptions. */
     private final Map<Object, RetainedReplay> replays = new LinkedHashMap<>(2);
@@ -77,6 +78,49 @@ final class RetainedDebt {
         this.account = account;
         this.session = session;
         this.store = session.context().services().retained();
+        this.order = new RetainedFirst(session.outbound(), this);
+    }
+
+    /** A message has been routed to the session. */
+    void acceptLive(Queued entry) {
+        order.accept(entry);
+    }
+
+    /** Lets the live messages that wait overtake. */
+    void releaseLive() {
+        if (!order.isEmpty()) {
+            order.release();
+        }
+    }
+
+    boolean isReplaying() {
+        return !replays.isEmpty();
+    }
+
+    /** Queues up to so many pending messages now, as far as they are in memory and the loop's overdraft allows. */
+    void queueAhead(int messages) {
+        if (isSending) {
+            return;
+        }
+        WorkAccount overdraft = session.context().delivery().budget().overdraft();
+        isSending = true;
+        try {
+            for (int i = 0; i < messages; i++) {
+                Pending next = peek(overdraft);
+                Message message = next == null ? null : next.slot().cached();
+                if (message == null
+                        || message.number() != next.number()
+                        || !session.outbound().memory().admits(message)) {
+                    return;
+                }
+                sent();
+                overdraft.charge(Steps.STATE_CHANGE + Steps.ofDelivery(message));
+                session.context().counters().add(Counter.DELIVERED_RETAINED);
+                session.outbound().acceptRetained(message, next.maxQos().min(message.qos()), next.subscriptionIds());
+            }
+        } finally {
+            isSending = false;
+        }
     }
 
     /** The client has subscribed. The repeats of a filter whose replay is pending share one further replay. */
@@ -88,6 +132,8 @@ final class RetainedDebt {
     }
 
     void unsubscribed(String filter) {
+        // they could be older than what a later subscription replays
+        releaseLive();
         if (replays.size() > session.subscriptions() + MAX_UNSUBSCRIBED) {
             replays.remove(filter);
         }
@@ -109,8 +155,7 @@ final class RetainedDebt {
                 .toList();
         for (Pending each : older) {
             session.context().counters().add(Counter.DELIVERED_RETAINED);
-            session.outbound()
-                    .accept(retained, each.maxQos().min(retained.qos()), true, each.subscriptionIds(), null, null);
+            session.outbound().acceptRetained(retained, each.maxQos().min(retained.qos()), each.subscriptionIds());
         }
     }
 
@@ -158,7 +203,11 @@ final class RetainedDebt {
         }
         isSending = true;
         try {
-            return sendAll() && isSettled();
+            boolean isSent = sendAll();
+            if (!isReplaying()) {
+                order.release();
+            }
+            return isSent && order.isEmpty() && session.outbound().queue().isEmpty() && missed.isEmpty() && isSettled();
         } finally {
             isSending = false;
         }
@@ -166,7 +215,7 @@ final class RetainedDebt {
 
     private boolean sendAll() {
         Outbound outbound = session.outbound();
-        for (Pending next = peek(); next != null; next = peek()) {
+        for (Pending next = peek(account); next != null; next = peek(account)) {
             Message message = next.slot().cached();
             if (message != null && message.number() != next.number()) {
                 // replaced this moment
@@ -190,8 +239,11 @@ final class RetainedDebt {
             account.charge(Steps.PACKET + Steps.ofDelivery(message));
             session.context().counters().add(Counter.DELIVERED_RETAINED);
             if (session.inbox().stores(qos)) {
-                outbound.accept(message, qos, true, next.subscriptionIds(), null, null);
-                if (!outbound.queue().isEmpty()) {
+                outbound.acceptRetained(message, qos, next.subscriptionIds());
+                // QoS 2 messages wait in the queue for their commit, and a window of them can share one
+                if (outbound.queued()
+                        >= Math.max(
+                                1, Math.min(outbound.inflightMessages().unusedWindow(), outbound.maxQueued() / 4))) {
                     return false;
                 }
             } else {
@@ -233,11 +285,11 @@ final class RetainedDebt {
     }
 
     /** What goes to the client next, and stays that until {@link #sent}; null if there is nothing now. */
-    private Pending peek() {
+    private Pending peek(WorkAccount payer) {
         long now = session.context().env().currentTimeMillis();
         while (!replays.isEmpty()) {
             RetainedReplay replay = currentReplay();
-            Pending next = replay.peek(now, account);
+            Pending next = replay.peek(now, payer);
             if (!replay.isDone()) {
                 return next;
             }

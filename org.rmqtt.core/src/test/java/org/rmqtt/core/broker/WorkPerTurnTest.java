@@ -205,8 +205,9 @@ class WorkPerTurnTest {
         assertThat(device.messages).hasSize(2 * 5000);
     }
 
-    @Test
-    void aRetainedMessageNeverFollowsANewerMessageOfItsTopic() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRetainedMessageNeverFollowsANewerMessageOfItsTopic(boolean timesOut) {
         retain(5000);
         SteppedClient publisher = client("publisher");
         SteppedClient device = client("device").subscribe(List.of("site/+/state"));
@@ -216,13 +217,19 @@ class WorkPerTurnTest {
         publisher.write("site/1/state", "", true);
         publisher.write("site/2/state", "live", false);
         publisher.write("site/4999/state", "live", false);
+        if (timesOut) {
+            node.runUntil(() -> publisher.unread() == 0);
+            node.elapse(5000);
+        }
         node.settle();
 
         assertThat(device.messages)
                 .hasSize(5002)
                 .doesNotHaveDuplicates()
                 .doesNotContain("site/0/state=old", "site/1/state=old")
-                .containsSubsequence("site/0/state=new", "site/1/state=", "site/2/state=old", "site/2/state=live");
+                .containsSubsequence("site/0/state=new", "site/1/state=", "site/2/state=live")
+                .containsSubsequence("site/2/state=old", "site/2/state=live");
+        assertThat(device.messages.get(5001)).endsWith(timesOut ? "=old" : "=live");
     }
 
     @Test

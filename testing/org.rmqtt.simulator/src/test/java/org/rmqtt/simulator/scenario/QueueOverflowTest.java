@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
@@ -64,5 +66,33 @@ class QueueOverflowTest extends ClusterScenario {
         connect(subscriber, 2);
 
         expect(subscriber, "first", "best effort", "second");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDroppedMessageDoesNotReturnWhenItsSenderForwardsItToTheNextPrimary(boolean crashes) {
+        create(1, SimCluster.Settings.of(3)).start();
+        SimClient subscriber = new SimClient(cluster, "subscriber", false).withMaxQueued(2);
+        connect(subscriber, 1);
+        subscribe(subscriber, "t", QoS.AT_LEAST_ONCE);
+        subscriber.disconnect();
+        settle();
+        long follower =
+                cluster.log().state().client("subscriber").inbox().copies().contains(2L) ? 2 : 3;
+        long sender = 5 - follower;
+        SimClient publisher = clean("publisher", sender);
+        Runnable heal = cluster.network().cutLanes(1, sender);
+        IntStream.range(0, 3).forEach(i -> publisher.publish("t", "m" + i, QoS.AT_LEAST_ONCE));
+        cluster.scheduler().runFor(200);
+        assertThat(publisher.acknowledged()).isEmpty();
+
+        if (crashes) {
+            cluster.node(1).kill();
+        }
+        subscriber.connect(cluster.node(follower));
+        until("the publisher is acknowledged", publisher::isQuiet);
+        heal.run();
+
+        expect(subscriber, "m1", "m2");
     }
 }

@@ -66,19 +66,12 @@ final class OrderCheck {
         return Optional.empty();
     }
 
-    /** A message that a full queue has dropped may come again from a replica, from its publisher, or from the publisher's node after a move. */
+    /** A message that a full queue has dropped may come again from a replica that took it for in flight, or from its publisher. */
     private boolean mayReturnAfterDrop(Publication sent, ClientHistory subscriber, Delivery delivery) {
         return !subscriber.isClean()
                 && timeline.hasReportedDrop(
                         subscriber, subscriber.connectionOf(delivery).session(), sent)
-                && (delivery.dup() || sent.is(Flag.RETRANSMITTED) || mayHaveMovedDuring(sent, subscriber));
-    }
-
-    private boolean mayHaveMovedDuring(Publication sent, ClientHistory subscriber) {
-        return !timeline.isSteady(sent.sentMillis(), sent.acknowledgedMillis())
-                || subscriber.connections().stream()
-                        .anyMatch(each -> each.startMillis() <= sent.acknowledgedMillis()
-                                && each.acceptedMillis() >= sent.sentMillis());
+                && (delivery.dup() || sent.is(Flag.RETRANSMITTED));
     }
 
     private List<Flow> flowsOf(Publication sent, ClientHistory subscriber, Delivery delivery) {
