@@ -37,6 +37,12 @@ public interface ConnectionHandler {
     /** {@link Connection#isAbandoned()} has turned true while reading is paused. The client may still read. */
     default void onAbandoned() {}
 
+    /**
+     * The client can receive nothing any more, and what is sent is discarded. The packets that have arrived still follow, whenever reading
+     * is not paused, and then {@link #onClosed}.
+     */
+    default void onBroken() {}
+
     /** {@link Connection#isWritable()} has turned true again. */
     void onWritable();
 

@@ -35,7 +35,6 @@ import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.session.InflightMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionConnection;
@@ -62,9 +61,6 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** Below this, being a second late would matter: the connection has a timer of its own. */
     private static final long SHORT_KEEP_ALIVE_NANOS = 15_000_000_000L;
-
-    /** The pace of a subscriber is measured so many times in its Keep Alive timeout. */
-    private static final int PACE_PERIODS = 5;
 
     private static final long LEAST_WATCH_NANOS = 100_000_000;
 
@@ -110,6 +106,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private ClientInfo client;
     private Origin origin;
     private long keepAliveNanos;
+    private int secondsSincePing;
 
     /** When the broker last began to read: the time for which it had paused the connection does not count as silence. */
     private long resumedNanos;
@@ -362,6 +359,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         connection.resumeReading();
     }
 
+    /** See {@link InboundFlow#pollBacklog}. */
+    boolean pollBacklog() {
+        return inbound.pollBacklog();
+    }
+
     /** A held packet may be as outdated after a pause of the process as one in the socket. */
     void detectPause() {
         contexts.connections(context.loop()).detectPause(context.env().nanoTime());
@@ -393,6 +395,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         } else if (packet instanceof PubComp comp) {
             acknowledged(session.outbound().inflightMessages().onPubComp(comp), "PUBCOMP");
         } else if (packet instanceof PingReq) {
+            secondsSincePing = 0;
             connection.send(PingResp.INSTANCE);
             context.clientEvents().keepAlive(client);
         } else if (packet instanceof Subscribe subscribe) {
@@ -481,6 +484,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     @Override
+    public void onBroken() {
+        inbound.onBroken();
+    }
+
+    @Override
     public void onClosed(Throwable cause) {
         assert connection.loop().isInside();
         isTransportClosed = true;
@@ -495,8 +503,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private void closed(Throwable cause) {
         if (state == State.CONNECTED) {
             String why = cause == null ? "the client closed the connection" : "connection lost: " + cause.getMessage();
-            inbound.onTransportClosed(
-                    cause != null, () -> leave(true, sessionExpirySeconds, ReasonCode.UNSPECIFIED_ERROR, why));
+            inbound.onTransportClosed(() -> leave(true, sessionExpirySeconds, ReasonCode.UNSPECIFIED_ERROR, why));
             return;
         }
         if (authorization != null) {
@@ -556,8 +563,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         if (sessionExpirySeconds == 0) {
             return true;
         }
-        boolean isAcknowledged = publishes.finish();
-        return session.outbound().inflightMessages().finish() && isAcknowledged;
+        // messages are ignored only when no acknowledgement can overtake them
+        return session.outbound().inflightMessages().finish() && publishes.finish();
     }
 
     /** The broker disconnects the client, with the session going on. */
@@ -727,12 +734,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         if (isLate(nowNanos)) {
             context.loop().afterInput(this::endIfLate);
         } else {
-            InflightMessages inflight = session.outbound().inflightMessages();
-            inflight.retry(LoopConnections.TICK_MILLIS);
-            if (keepAliveNanos > 0) {
-                inflight.measurePace(
-                        TimeUnit.NANOSECONDS.toMillis(keepAliveNanos) / LoopConnections.TICK_MILLIS / PACE_PERIODS);
-            }
+            session.outbound().inflightMessages().retry(LoopConnections.TICK_MILLIS);
+            session.outbound().inflightMessages().prepareForPing(++secondsSincePing);
         }
         review.tick(nowMillis);
         inbound.tick(keepAliveNanos);

@@ -341,7 +341,7 @@ final class ConnectFlow {
     }
 
     private void checkSession() {
-        contexts.largeSessions().pace(client, info, this::checkSubscriptions);
+        TakeoverWait.await(client, name(), () -> contexts.largeSessions().pace(client, info, this::checkSubscriptions));
     }
 
     private void checkSubscriptions() {

@@ -1,22 +1,18 @@
 package org.rmqtt.core.client;
 
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Queue;
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.MqttPacket;
-import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.core.memory.Weight;
 
-/** The requests of one connection that have been read and wait, in order of arrival. Confined to the session's loop. */
+/** The packets of one connection that have been read and wait, in order of arrival. Confined to the session's loop. */
 final class HeldPackets {
     /** While packets are being processed, reading further ahead would only add latency. */
     private static final int MAX_BYTES = 256 << 10;
 
-    /** While they are not, the acknowledgements that would help may be far behind. */
+    /** While they are not, the next ping may be far behind. */
     private static final int MAX_STALLED_BYTES = 16 << 20;
 
     private static final int MAX_PACKETS = 65_536;
@@ -24,14 +20,10 @@ final class HeldPackets {
     private final HeldPacketBudget budget;
     private final Queue<MqttPacket> packets = new ArrayDeque<>(2);
 
-    /** How many queued QoS 2 messages have each packet identifier. */
-    private final Map<Integer, Integer> qos2Ids = new HashMap<>();
-
     /** The PUBLISH ahead of the queue, which is neither accepted nor refused yet. */
     private @Nullable Publish undecided;
 
     private int publishes;
-    private int pubRels;
     private long queuedBytes;
 
     /** For a packet that is still arriving. */
@@ -58,6 +50,10 @@ final class HeldPackets {
         count(packet, 1);
     }
 
+    MqttPacket first() {
+        return packets.element();
+    }
+
     MqttPacket remove() {
         MqttPacket packet = packets.remove();
         count(packet, -1);
@@ -68,14 +64,7 @@ final class HeldPackets {
         long bytes = sign * Weight.ofPacket(packet);
         queuedBytes += bytes;
         charge(bytes);
-        if (packet instanceof Publish publish) {
-            publishes += sign;
-            if (publish.qos() == QoS.EXACTLY_ONCE) {
-                qos2Ids.merge(publish.packetId(), sign, (count, change) -> count + change == 0 ? null : count + change);
-            }
-        } else if (packet instanceof PubRel) {
-            pubRels += sign;
-        }
+        publishes += packet instanceof Publish ? sign : 0;
     }
 
     void setUndecided(@Nullable Publish publish) {
@@ -94,11 +83,8 @@ final class HeldPackets {
         chargedBytes += bytes;
     }
 
-    /** A retransmitted PUBLISH would count as a new message after its PUBREL [MQTT-4.3.3-2]. PUBREL packets also stay in order. */
-    boolean blocks(PubRel release) {
-        return pubRels > 0
-                || qos2Ids.containsKey(release.packetId())
-                || (undecided != null && undecided.packetId() == release.packetId());
+    boolean hasUndecided() {
+        return undecided != null;
     }
 
     /** Whether another packet may be read; {@code size} is 0 if it is unknown. */

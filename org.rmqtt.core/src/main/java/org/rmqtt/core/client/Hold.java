@@ -8,6 +8,8 @@ enum Hold {
     AUTO_SUBSCRIPTION,
     /** Its SUBSCRIBE and UNSUBSCRIBE packets wait for the log. */
     COMMANDS,
+    /** Its next PUBLISH waits until its earlier SUBSCRIBE or UNSUBSCRIBE has taken effect. */
+    SUBACK,
     /** Another loop lags behind. */
     CONGESTION,
     /** Other nodes have not accepted what the client sent. */

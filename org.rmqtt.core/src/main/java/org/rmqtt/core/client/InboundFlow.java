@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flow control for the packets of a connected client. During a {@link Hold}, its requests wait in {@link HeldPackets}, while its
- * acknowledgements, its pings and the end of its connection still count. Confined to the session's loop.
+ * Flow control for the packets of a connected client. They take effect in order: during a {@link Hold}, its next request and everything
+ * behind that wait in {@link HeldPackets}. Only pings overtake. Confined to the session's loop.
  *
  * <p>Timeouts count the loop's ticks, one per second, so a pause of the process does not expire them.
  */
@@ -31,6 +31,9 @@ final class InboundFlow {
 
     /** These limit reading itself. No packet of the client could end them. */
     private static final int PAUSES_SOCKET = Hold.bits(Hold.BUDGET, Hold.BYTE_RATE, Hold.UNWRITABLE);
+
+    /** These end by themselves, so they have no timeout. */
+    private static final int PACING = Hold.bits(Hold.BUDGET, Hold.BYTE_RATE, Hold.PUBLISH_RATE);
 
     /** A request has not taken effect yet. */
     private static final int UNDECIDED =
@@ -51,6 +54,9 @@ final class InboundFlow {
     /** At least one full second. */
     private static final int STALL_TICKS = 2;
 
+    /** A subscription may wait for a quorum, or for a full disk that the client's later packets would drain. */
+    private static final int SUBACK_TICKS = 3;
+
     private static final int GRACE_TICKS = 5;
     private static final int TIMEOUT_TICKS = 30;
 
@@ -58,8 +64,6 @@ final class InboundFlow {
         READING,
         /** No more packets can be held, so the socket is not read. */
         FULL,
-        /** It was full for too long. Requests are discarded to reach the acknowledgements behind them, and then it is disconnected. */
-        DISCARDING,
         /** The client's last packet waits for its earlier ones. */
         ENDING,
         /** The client has closed the connection without DISCONNECT, which waits for its messages. */
@@ -92,6 +96,11 @@ final class InboundFlow {
     private boolean isPaused;
     private boolean isScheduled;
 
+    /** The client can receive nothing any more. The transport may still have packets of it. */
+    private boolean isBroken;
+
+    private boolean wasHeld;
+
     InboundFlow(ClientConnection client) {
         this.client = client;
     }
@@ -104,6 +113,7 @@ final class InboundFlow {
 
     void hold(Hold reason) {
         holds |= reason.bit();
+        wasHeld = true;
         updateSocket();
     }
 
@@ -113,7 +123,7 @@ final class InboundFlow {
             return;
         }
         holds &= ~reason.bit();
-        if (holds == 0) {
+        if ((holds & ~PACING) == 0) {
             stalledTicks = 0;
         }
         if (held != null && !isScheduled) {
@@ -133,11 +143,18 @@ final class InboundFlow {
         return state != State.READING || (isPaused && !has(Hold.UNWRITABLE));
     }
 
+    /** Whether messages may have been waiting since the last call, for something that ends without a consumer. */
+    boolean pollBacklog() {
+        boolean hasBacklog = wasHeld || isPaused || (held != null && held.publishes() > 0);
+        wasHeld = false;
+        return hasBacklog && state != State.CLOSED && (holds & INDEFINITE) == 0 && stalledTicks < STALL_TICKS;
+    }
+
     private void updateSocket() {
         if (state == State.CLOSED || client.isTransportClosed()) {
             return;
         }
-        boolean pauses = (state != State.READING && state != State.DISCARDING)
+        boolean pauses = state != State.READING
                 || (holds & PAUSES_SOCKET) != 0
                 // it holds all clients at once, and usually for a few round trips
                 || (has(Hold.RETURN) && stalledTicks < STALL_TICKS)
@@ -166,11 +183,19 @@ final class InboundFlow {
     // ---- packets
 
     void onPacket(MqttPacket packet) {
-        if ((holds == 0 && held == null) || isInner()) {
+        if ((held == null && isUnblocked(packet)) || isInner()) {
             process(packet);
         } else {
             onPacketWhileHeld(packet);
         }
+    }
+
+    /** Whether the packet whose turn has come may be processed. */
+    private boolean isUnblocked(MqttPacket next) {
+        if (holds == 0 && next instanceof Publish) {
+            client.subscribes().beforePublish();
+        }
+        return holds == 0;
     }
 
     private void process(MqttPacket packet) {
@@ -196,24 +221,28 @@ final class InboundFlow {
     private void onPacketWhileHeld(MqttPacket packet) {
         HeldPackets queue = held();
         queue.reserve(0);
-        if (packet instanceof PubAck
-                || packet instanceof PubRec
-                || packet instanceof PubComp
-                || packet instanceof Disconnect
-                || (packet instanceof PubRel release && !queue.blocks(release) && state != State.DISCARDING)) {
+        if (packet instanceof Disconnect || (queue.isEmpty() && isDueAcknowledgement(packet))) {
             process(packet);
             return;
         }
         client.charge(Steps.PACKET, ThrottleReason.PACKET_FLOOD);
         if (packet instanceof PingReq) {
             delayPing();
-        } else if (state == State.DISCARDING) {
-            countDiscarded(packet instanceof Publish ? 1 : 0);
         } else {
             queue.add(packet);
+            client.session().outbound().inflightMessages().onHeld(packet);
             pauseUnlessRoom(0);
             checkMemory();
         }
+    }
+
+    /** An acknowledgement waits for earlier packets, but not for a hold. */
+    private boolean isDueAcknowledgement(MqttPacket packet) {
+        return !held().hasUndecided()
+                && (packet instanceof PubAck
+                        || packet instanceof PubRec
+                        || packet instanceof PubRel
+                        || packet instanceof PubComp);
     }
 
     /** A packet has begun to arrive. If it cannot be held, its rest stays in the socket. */
@@ -269,7 +298,7 @@ final class InboundFlow {
 
     /** Bounds the output of a client that sends and does not read. */
     private void limitReplies(MqttPacket packet) {
-        if (!(packet instanceof PubAck || packet instanceof PubComp) && !client.isTransportClosed()) {
+        if (!(packet instanceof PubAck || packet instanceof PubComp) && !isBroken) {
             unwritableBytes = (int) Math.min(MAX_UNWRITABLE_BYTES, unwritableBytes + Weight.ofPacket(packet));
             if (unwritableBytes == MAX_UNWRITABLE_BYTES) {
                 hold(Hold.UNWRITABLE);
@@ -303,7 +332,9 @@ final class InboundFlow {
             queue.setUndecided(null);
         }
         client.detectPause();
-        while (holds == 0 && !queue.isEmpty() && state != State.CLOSED) {
+        while (!queue.isEmpty()
+                && state != State.CLOSED
+                && (isUnblocked(queue.first()) || (!has(Hold.BUDGET) && isDueAcknowledgement(queue.first())))) {
             MqttPacket packet = queue.remove();
             if (client.connection() instanceof HeldPacketObserver observer) {
                 observer.onDequeued(packet);
@@ -331,14 +362,16 @@ final class InboundFlow {
         endAfterHeld(State.ENDING, action);
     }
 
-    /** The transport has closed. The action ends the connection, unless the client's last packet does. */
-    void onTransportClosed(boolean isBroken, Runnable action) {
+    /** Replies are discarded from now on, so they hold up nothing. */
+    void onBroken() {
+        isBroken = true;
         onWritable();
-        if (isBroken && end == null) {
-            action.run();
-        } else {
-            endAfterHeld(State.LOST, action);
-        }
+    }
+
+    /** The transport has closed. The action ends the connection, unless the client's last packet does. */
+    void onTransportClosed(Runnable action) {
+        onBroken();
+        endAfterHeld(State.LOST, action);
     }
 
     private void endAfterHeld(State ending, Runnable action) {
@@ -353,26 +386,28 @@ final class InboundFlow {
 
     private void endIfDrained() {
         HeldPackets queue = held();
+        // a lost connection does not wait for a decision about its subscriptions
         boolean hasRequests =
-                state == State.LOST ? queue.publishes() > 0 : !queue.isEmpty() || (holds & UNDECIDED) != 0;
+                (holds & UNDECIDED) == 0 ? !queue.isEmpty() : state != State.LOST || queue.publishes() > 0;
         if (!hasRequests && (holds & DELAYS_WILL) == 0) {
             finish();
         }
     }
 
     private boolean isOverdue() {
-        return stalledTicks >= ((holds & INDEFINITE) != 0 ? GRACE_TICKS : TIMEOUT_TICKS)
-                || (state == State.LOST && ticksInState >= TIMEOUT_TICKS);
+        return stalledTicks >= ((holds & INDEFINITE) != 0 ? GRACE_TICKS : TIMEOUT_TICKS);
     }
 
     private void finish() {
         answerPing();
         if (end != null) {
             end.run();
+        } else {
+            client.disconnect(ReasonCode.UNSPECIFIED_ERROR, "connection lost during backpressure");
         }
     }
 
-    /** The connection has ended. None of the packets that are discarded here has been acknowledged. */
+    /** The connection has ended. No message that is discarded here has been acknowledged, and no acknowledgement has counted. */
     void close() {
         state = State.CLOSED;
         end = null;
@@ -382,17 +417,13 @@ final class InboundFlow {
             if (!has(Hold.FULL_QUEUE)) {
                 held.setUndecided(null);
             }
-            countDiscarded(held.publishes());
+            client.context().counters().add(Counter.BACKPRESSURE_DISCARDED, held.publishes());
             held.close();
             held = null;
             if (client.connection() instanceof HeldPacketObserver observer) {
                 observer.onDetached();
             }
         }
-    }
-
-    private void countDiscarded(int publishes) {
-        client.context().counters().add(Counter.BACKPRESSURE_DISCARDED, publishes);
     }
 
     private void disconnect(String detail) {
@@ -407,26 +438,19 @@ final class InboundFlow {
         if (holds == 0 && held == null) {
             return;
         }
-        // the wait for a rate limit is known to end, however long it is
-        boolean isWaiting = (holds & ~Hold.BYTE_RATE.bit() & ~Hold.PUBLISH_RATE.bit()) != 0;
-        stalledTicks = isWaiting ? stalledTicks + 1 : 0;
+        stalledTicks = (holds & ~PACING) != 0 ? stalledTicks + 1 : 0;
         ticksInState++;
-        switch (state) {
-            case READING, CLOSED -> updateSocket();
-            case FULL -> tickFull(keepAliveNanos);
+        if (stalledTicks >= SUBACK_TICKS) {
+            release(Hold.SUBACK);
+        }
+        if ((end != null || isBroken) && isOverdue()) {
             // the connections of a whole fleet may be due at once
-            case ENDING, LOST -> {
-                if (isOverdue()) {
-                    PacedTasks paced = client.context().delivery().paced();
-                    client.context().loop().execute(() -> paced.execute(client.client(), this::finish));
-                }
-            }
-            case DISCARDING -> {
-                if (ticksInState >= GRACE_TICKS) {
-                    disconnect("backpressure timeout: its acknowledgements were behind too many blocked packets;"
-                            + " limit its messages in flight, or publish on a separate connection");
-                }
-            }
+            PacedTasks paced = client.context().delivery().paced();
+            client.context().loop().execute(() -> paced.execute(client.client(), this::finish));
+        } else if (state == State.FULL) {
+            tickFull(keepAliveNanos);
+        } else {
+            updateSocket();
         }
     }
 
@@ -434,8 +458,6 @@ final class InboundFlow {
         int ticks = Math.min(stalledTicks, ticksInState);
         if (hasRoom(nextSize)) {
             moveTo(State.READING);
-        } else if (ticks >= TIMEOUT_TICKS && client.session().outbound().inflight() > 0) {
-            moveTo(State.DISCARDING);
         } else if (ticks >= TIMEOUT_TICKS && keepAliveNanos > 0 && TimeUnit.SECONDS.toNanos(ticks) > keepAliveNanos) {
             disconnect("backpressure timeout: its packets were blocked for longer than its Keep Alive");
         } else if (ticks > 0 && ticks % GRACE_TICKS == 0 && client.connection().isWritable()) {

@@ -3,6 +3,7 @@ package org.rmqtt.core.client;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.PersistenceTracker;
@@ -10,6 +11,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.session.DrainReserves;
 
 /**
  * Stops reading from a publisher while the journal, the memory, another loop or another node cannot keep up. A publisher may first
@@ -69,9 +71,17 @@ final class PublishBackpressure {
     }
 
     private void awaitJournal(Message message, boolean isFull, BooleanSupplier isCongested) {
-        if (isFull || !borrow(Weight.of(message), loop.storageWaits(), isCongested)) {
-            pause(Hold.STORAGE, loop.storageWaits(), isCongested);
+        // what it sends next is checked again, so this message stands in for it
+        BooleanSupplier mustWait = () -> isCongested.getAsBoolean() && !drainsFullStorage(message);
+        if (isFull ? !drainsFullStorage(message) : !borrow(Weight.of(message), loop.storageWaits(), isCongested)) {
+            pause(Hold.STORAGE, loop.storageWaits(), mustWait);
         }
+    }
+
+    private boolean drainsFullStorage(Message message) {
+        return message.qos() != QoS.AT_MOST_ONCE
+                && client.context().delivery().persistence().isUnwritable()
+                && DrainReserves.mayBorrow(client.session(), message, true);
     }
 
     /** Waits until another loop or node has caught up. The allowance covers less than a round of steps. */

@@ -27,6 +27,7 @@ import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.session.DrainReserves;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.ReservedAddresses;
 import org.rmqtt.core.session.Session;
@@ -324,14 +325,19 @@ final class PublishFlow {
             new RepeatedPublishes(client, routing).answer(message, packetId, delaySeconds);
             return;
         }
-        Rejection rejection = qos == QoS.AT_MOST_ONCE ? null : context.rejection(message, delaySeconds != NOW);
-        if (rejection != null) {
+        boolean isDelayed = delaySeconds != NOW;
+        Rejection rejection = qos == QoS.AT_MOST_ONCE ? null : context.rejection(message, isDelayed);
+        boolean lacksRoom = qos != QoS.AT_MOST_ONCE && !persistence.hasRoom() && !deletesRetained(message);
+        boolean isFromReserve = (rejection != null || (lacksRoom && persistence.isUnwritable()))
+                && DrainReserves.borrow(session, message, isDelayed);
+        if (rejection != null && !isFromReserve) {
             if (v5) {
                 routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, rejection.text());
             } else {
                 client.backpressure()
                         .awaitCapacity(
-                                () -> context.rejection(message, delaySeconds != NOW) != null,
+                                () -> context.rejection(message, isDelayed) != null
+                                        && !DrainReserves.mayBorrow(session, message, isDelayed),
                                 () -> accept(allowed, qos, packetId, delaySeconds));
             }
             return;
@@ -339,8 +345,8 @@ final class PublishFlow {
         if (message.retain() && delaySeconds == NOW && !admitRetained(message, qos, packetId)) {
             return;
         }
-        if (qos != QoS.AT_MOST_ONCE && !persistence.hasRoom() && !deletesRetained(message)) {
-            if (v5 && persistence.isUnwritable()) {
+        if (lacksRoom) {
+            if (v5 && persistence.isUnwritable() && !isFromReserve) {
                 routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, "the session storage is full");
                 return;
             }

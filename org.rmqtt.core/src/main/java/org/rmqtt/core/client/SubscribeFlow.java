@@ -70,6 +70,11 @@ final class SubscribeFlow {
         this.v5 = client.isV5();
     }
 
+    /** See {@link SubscriptionPipeline#beforePublish}. */
+    void beforePublish() {
+        pipeline.beforePublish();
+    }
+
     void onClosed() {
         pipeline.close();
     }

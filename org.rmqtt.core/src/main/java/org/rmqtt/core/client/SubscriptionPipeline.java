@@ -39,6 +39,9 @@ final class SubscriptionPipeline {
     private int pendingCost;
     private int repeats;
 
+    /** A PUBLISH has been held for the pending changes. After a timeout, no other one is. */
+    private boolean hasPublishWaited;
+
     /** The last command that this connection has seen succeed. A later one of the session may still take effect. */
     private long confirmedNumber;
 
@@ -61,6 +64,14 @@ final class SubscriptionPipeline {
             if (pending > MAX_REPEATS || pendingCost >= MAX_PENDING_COST) {
                 client.context().services().throttled().report(client.client(), ThrottleReason.LOG_COMMANDS);
             }
+        }
+    }
+
+    /** A PUBLISH is next: holds the client until its pending changes have taken effect, or have timed out. */
+    void beforePublish() {
+        if (pending > 0 && !hasPublishWaited && !client.connection().info().isInner()) {
+            hasPublishWaited = true;
+            client.hold(Hold.SUBACK);
         }
     }
 
@@ -117,6 +128,10 @@ final class SubscriptionPipeline {
                 confirmedNumber = Math.max(confirmedNumber, number);
             }
             request.then().accept(reply);
+            if (pending == 0) {
+                hasPublishWaited = false;
+                client.release(Hold.SUBACK);
+            }
             resume();
         };
     }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -25,6 +26,8 @@ import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
+import org.rmqtt.core.routing.CapacityTable;
+import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.core.routing.FilterRoutes;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
@@ -503,6 +506,20 @@ public final class LoopDelivery {
                                 topic,
                                 cache.match(table, topic).routes,
                                 shared.picker().avoidsFull());
+    }
+
+    /** The reserves of all full queues and storages that a message would go to; the parameters are those of {@link #rejection}. */
+    public Set<DrainReserve> reservesFor(String topic, boolean isStored) {
+        RoutingTable table = routing.current();
+        CapacityTable capacity = table.capacity();
+        FilterRoutes[] routes = cache.match(table, topic).routes;
+        Set<DrainReserve> reserves =
+                capacity.reservesFor(topic, routes, shared.picker().avoidsFull());
+        if ((isStored && persistence.journal().node().clusterCapacity().isExhausted())
+                || (persistence.isUnwritable() && (isStored || capacity.mayPersistLocally(routes)))) {
+            reserves.add(capacity.storageReserve());
+        }
+        return reserves;
     }
 
     /** The routing table in use; any thread. */

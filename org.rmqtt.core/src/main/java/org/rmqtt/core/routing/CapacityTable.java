@@ -1,19 +1,26 @@
 package org.rmqtt.core.routing;
 
 import java.util.Arrays;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.capacity.Rejection;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.InboxPlace;
+import org.rmqtt.state.InnerIds;
 
 /** The capacity of the receivers in a routing table: of their queues, and of the nodes that persist them. Any thread. */
 public final class CapacityTable {
     private final RoutingTable table;
     private final FullSessions queues;
+    private final DrainReserve storageReserve = new DrainReserve();
     private volatile Supplier<ClusterCapacity> storage = () -> ClusterCapacity.AVAILABLE;
 
     CapacityTable(RoutingTable table, FullSessions queues) {
@@ -49,11 +56,62 @@ public final class CapacityTable {
         if (queues.rejects(topic, group -> rejects(group, avoidsFull))) {
             return Rejection.QUEUE_FULL;
         }
+        return needsFullNode(topic, matched, avoidsFull) ? Rejection.STORAGE_FULL : null;
+    }
+
+    /** The reserves of all full queues and nodes that a message would go to. */
+    public Set<DrainReserve> reservesFor(String topic, FilterRoutes[] matched, boolean avoidsFull) {
+        Set<DrainReserve> reserves = queues.reservesFor(topic, group -> rejects(group, avoidsFull));
+        if (needsFullNode(topic, matched, avoidsFull)) {
+            reserves.add(storageReserve);
+        }
+        return reserves;
+    }
+
+    /** The reserve for full storage, on whichever node. */
+    public DrainReserve storageReserve() {
+        return storageReserve;
+    }
+
+    /** Whether a persistent session of this node may get a message with these routes. */
+    public boolean mayPersistLocally(FilterRoutes[] matched) {
+        return Arrays.stream(matched)
+                .anyMatch(routes -> routes.groups().length > 0
+                        || routes.local().anyMatch(subscription -> {
+                            ClientRecord client =
+                                    table.client(subscription.client().clientId());
+                            return client != null && client.expirySeconds() > 0;
+                        }));
+    }
+
+    /** Whether a full node of the cluster has a replica of a session. */
+    public boolean isOnFullNode(String clientId) {
+        ClientRecord client = table.client(clientId);
+        InboxPlace place = client == null ? null : client.inbox();
+        return place != null
+                && place.holders().stream()
+                        .anyMatch(node -> storage.get().of(node).rejects());
+    }
+
+    /** The same for the work queue that the members of a group read. */
+    public boolean isOnFullNode(TopicFilter consumers) {
+        if (consumers.group().startsWith(WorkQueues.GROUP_PREFIX)) {
+            String name = InnerIds.WORK_QUEUE + consumers.group().substring(WorkQueues.GROUP_PREFIX.length());
+            return Stream.concat(Stream.of(0L), storage.get().nodes().keySet().stream())
+                    .anyMatch(node -> isOnFullNode(InnerIds.feed(node, name)));
+        }
+        SharedGroup group = table.group(consumers);
+        return group != null
+                && Arrays.stream(group.members())
+                        .map(SharedGroup.Member::clientId)
+                        .anyMatch(member -> InnerIds.isReserved(member) && isOnFullNode(member));
+    }
+
+    private boolean needsFullNode(String topic, FilterRoutes[] matched, boolean avoidsFull) {
         ClusterCapacity nodes = storage.get();
-        boolean isFull = !nodes.isAvailable()
+        return !nodes.isAvailable()
                 && !DirectTopics.isAppended(topic)
                 && Arrays.stream(matched).anyMatch(routes -> needsFullNode(routes, nodes, avoidsFull));
-        return isFull ? Rejection.STORAGE_FULL : null;
     }
 
     private boolean needsFullNode(FilterRoutes routes, ClusterCapacity nodes, boolean avoidsFull) {

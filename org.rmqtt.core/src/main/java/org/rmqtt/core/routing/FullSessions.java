@@ -1,6 +1,9 @@
 package org.rmqtt.core.routing;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -8,13 +11,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.core.capacity.FullMarker;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.Subscription;
 
 /**
@@ -24,13 +30,18 @@ import org.rmqtt.state.Subscription;
 public final class FullSessions {
     private final Supplier<FilterIndex<Subscribers>> newIndex;
     private final Function<TopicFilter, @Nullable SharedGroup> groups;
-    private final Set<String> clients = ConcurrentHashMap.newKeySet();
+    private final Map<String, DrainReserve> clients = new ConcurrentHashMap<>();
+
+    /** The subscriptions of full work queues. */
+    private final Map<Subscription, FullWorkQueue> workQueues = new ConcurrentHashMap<>();
 
     /** Null while no session is full. */
     private volatile @Nullable FilterIndex<Subscribers> index;
 
     /** The QoS 1 and 2 subscriptions of full sessions to one filter. */
-    record Subscribers(Set<Subscription> plain, Map<Subscription, TopicFilter> shared) {}
+    record Subscribers(Map<Subscription, DrainReserve> plain, Map<Subscription, TopicFilter> shared) {}
+
+    private record FullWorkQueue(TopicFilter consumers, DrainReserve reserve) {}
 
     FullSessions(Supplier<FilterIndex<Subscribers>> newIndex, Function<TopicFilter, @Nullable SharedGroup> groups) {
         this.newIndex = newIndex;
@@ -39,12 +50,12 @@ public final class FullSessions {
 
     /** Whether the session of a client is full. */
     public boolean contains(String clientId) {
-        return index != null && clients.contains(clientId);
+        return index != null && clients.containsKey(clientId);
     }
 
     /** Their client ids; a live view. */
     public Set<String> clients() {
-        return clients;
+        return clients.keySet();
     }
 
     /** Whether no session is full. */
@@ -63,7 +74,7 @@ public final class FullSessions {
             return false;
         }
         if (DirectTopics.is(topic)) {
-            return !DirectTopics.isAppended(topic) && clients.contains(DirectTopics.client(topic));
+            return !DirectTopics.isAppended(topic) && clients.containsKey(DirectTopics.client(topic));
         }
         List<Subscribers> matched = new ArrayList<>();
         filters.match(topic, matched::add);
@@ -74,17 +85,60 @@ public final class FullSessions {
                                 .anyMatch(group -> group != null && isFullGroup.test(group)));
     }
 
+    /** Whether a client consumes from a full queue: its own, or a work queue. */
+    public boolean isConsumer(String clientId) {
+        return contains(clientId)
+                || workQueues.values().stream()
+                        .map(queue -> groups.apply(queue.consumers))
+                        .anyMatch(group -> group != null && group.member(clientId) != null);
+    }
+
+    /** The reserve of a session, if it is full. */
+    public Stream<DrainReserve> reserveOf(String clientId) {
+        return Stream.ofNullable(clients.get(clientId));
+    }
+
+    /** The reserve of the work queue that the members of a group read, if it is full. */
+    public Stream<DrainReserve> reserveOf(TopicFilter consumers) {
+        return workQueues.values().stream()
+                .filter(queue -> queue.consumers.equals(consumers))
+                .map(FullWorkQueue::reserve);
+    }
+
+    /** The reserves of the sessions that {@linkplain #rejects reject} a topic. For a shared group, the least used one counts. */
+    Set<DrainReserve> reservesFor(String topic, Predicate<SharedGroup> isFullGroup) {
+        Set<DrainReserve> reserves = new HashSet<>();
+        FilterIndex<Subscribers> filters = index;
+        if (DirectTopics.is(topic)) {
+            reserveOf(DirectTopics.client(topic)).forEach(reserves::add);
+        } else if (filters != null) {
+            filters.match(topic, each -> {
+                reserves.addAll(each.plain.values());
+                for (TopicFilter filter : new HashSet<>(each.shared.values())) {
+                    SharedGroup group = groups.apply(filter);
+                    if (group != null && isFullGroup.test(group)) {
+                        Arrays.stream(group.members())
+                                .flatMap(member -> reserveOf(member.clientId()))
+                                .min(Comparator.comparingLong(DrainReserve::usedBytes))
+                                .ifPresent(reserves::add);
+                    }
+                }
+            });
+        }
+        return reserves;
+    }
+
     /** A subscription is new, or has other options. */
     void subscribed(ClientRecord client, Subscription subscription) {
         if (FullMarker.is(subscription)) {
             if (index == null) {
                 index = newIndex.get();
             }
-            clients.add(client.clientId());
-            client.subscriptions().forEach(this::add);
+            clients.putIfAbsent(client.clientId(), new DrainReserve());
+            client.subscriptions().forEach(each -> add(client.clientId(), each));
         } else if (contains(client.clientId())) {
             remove(subscription);
-            add(subscription);
+            add(client.clientId(), subscription);
         }
     }
 
@@ -102,24 +156,32 @@ public final class FullSessions {
         }
     }
 
-    private void add(Subscription subscription) {
+    private void add(String clientId, Subscription subscription) {
+        DrainReserve reserve = clients.get(clientId);
         FilterIndex<Subscribers> filters = index;
-        if (filters == null || subscription.options().qos() == QoS.AT_MOST_ONCE) {
+        if (filters == null || reserve == null || subscription.options().qos() == QoS.AT_MOST_ONCE) {
             return;
         }
         Subscribers subscribers = filters.get(subscription.matched());
         if (subscribers == null) {
-            subscribers = new Subscribers(ConcurrentHashMap.newKeySet(1), new ConcurrentHashMap<>(1));
+            subscribers = new Subscribers(new ConcurrentHashMap<>(1), new ConcurrentHashMap<>(1));
             filters.put(subscription.matched(), subscribers);
         }
         if (subscription.isShared()) {
             subscribers.shared.put(subscription, subscription.filter());
         } else {
-            subscribers.plain.add(subscription);
+            subscribers.plain.put(subscription, reserve);
         }
+        InnerIds.workQueue(clientId)
+                .flatMap(name -> TopicFilter.parse(
+                        subscription.isShared()
+                                ? subscription.text()
+                                : "$share/" + WorkQueues.GROUP_PREFIX + name + "/" + subscription.matched()))
+                .ifPresent(consumers -> workQueues.put(subscription, new FullWorkQueue(consumers, reserve)));
     }
 
     private void remove(Subscription subscription) {
+        workQueues.remove(subscription);
         FilterIndex<Subscribers> filters = index;
         Subscribers subscribers = filters == null ? null : filters.get(subscription.matched());
         if (filters != null && subscribers != null) {

@@ -48,6 +48,10 @@ final class AckTimers {
 
     /** The client has answered the last packet of a message. */
     void acknowledged(Inflight inflight) {
+        if (inflight.position == 0) {
+            // a held acknowledgement has counted when it arrived
+            return;
+        }
         lowestAcknowledged = Math.min(lowestAcknowledged, inflight.position);
         highestAcknowledged = Math.max(highestAcknowledged, inflight.position);
         inflight.position = 0;

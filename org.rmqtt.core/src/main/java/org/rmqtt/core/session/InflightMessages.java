@@ -10,6 +10,7 @@ import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
@@ -37,8 +38,8 @@ public final class InflightMessages {
     /** Null until the first message. */
     private AckTimers timers;
 
-    /** Null while the client has nothing to acknowledge. */
-    private SlowConsumerWindow pacing;
+    /** Null while few messages are in flight. */
+    private PingHeadroom headroom;
 
     /** Null until a message times out. */
     private RetryBackoff backoff;
@@ -95,17 +96,25 @@ public final class InflightMessages {
 
     /** Whether the window has room for one more message. */
     boolean hasRoom() {
-        return quota > 0 && !isFinishing && (pacing == null || pacing.hasRoom());
+        return quota > 0
+                && !isFinishing
+                && (headroom == null || window.size() < PingHeadroom.MIN_WINDOW || !headroom.blocksRefill());
     }
 
-    /** Adapts the window to the client's pace, which is measured over a number of these calls. */
-    public void measurePace(long periodTicks) {
-        if (pacing == null) {
-            pacing = window.size() > 1 ? new SlowConsumerWindow(timers()) : null;
-        } else if (pacing.tick(periodTicks)) {
+    /** Once a second: updates the {@link PingHeadroom}. CONNECT counts as a PINGREQ. */
+    public void prepareForPing(int secondsSincePing) {
+        int keepAlive = session().keepAliveSeconds();
+        if (headroom == null
+                && window.size() > PingHeadroom.MIN_WINDOW
+                && keepAlive > 0
+                && keepAlive <= PingHeadroom.MAX_KEEP_ALIVE_SECONDS) {
+            headroom = new PingHeadroom(timers());
+        } else if (window.size() == 0) {
+            headroom = null;
+        }
+        if (headroom != null) {
+            headroom.tick(keepAlive, secondsSincePing, quota <= 0);
             outbound.drain();
-        } else if (window.size() == 0 && !pacing.isLimited()) {
-            pacing = null;
         }
     }
 
@@ -241,7 +250,7 @@ public final class InflightMessages {
     void detach() {
         capacity = 0;
         timers = null;
-        pacing = null;
+        headroom = null;
         backoff = null;
         resend = null;
     }
@@ -378,6 +387,21 @@ public final class InflightMessages {
                                 inflight.subscriptionIds);
     }
 
+    /** A packet waits behind earlier ones. If it is an acknowledgement, its message does not time out meanwhile. */
+    public void onHeld(MqttPacket packet) {
+        Inflight answered = null;
+        if (packet instanceof PubAck ack) {
+            answered = window.get(ack.packetId());
+        } else if (packet instanceof PubRec rec) {
+            answered = window.get(rec.packetId());
+        } else if (packet instanceof PubComp comp) {
+            answered = window.get(comp.packetId());
+        }
+        if (answered != null) {
+            timers().acknowledged(answered);
+        }
+    }
+
     // ---- acknowledgements; false if the message with that identifier awaits another packet type
 
     /** The client has a QoS 1 message. */
@@ -391,6 +415,9 @@ public final class InflightMessages {
             return false;
         }
         timers().acknowledged(inflight);
+        if (!packet.reason().isError()) {
+            DrainReserves.repay(session(), inflight);
+        }
         if (inflight.ofQueue != null) {
             outbound.queueDeliveries()
                     .answered(inflight.ofQueue, packet.reason().isError() ? Outcome.REJECTED : Outcome.ACKNOWLEDGED);
@@ -418,6 +445,7 @@ public final class InflightMessages {
         } else {
             if (inflight.state == InflightState.SENT) {
                 timers().acknowledged(inflight);
+                DrainReserves.repay(session(), inflight);
                 inflight.state = InflightState.RELEASED;
                 events().acked(session(), inflight);
                 outbound.memory().settled(inflight);

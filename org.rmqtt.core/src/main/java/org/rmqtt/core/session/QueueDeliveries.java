@@ -63,7 +63,7 @@ final class QueueDeliveries {
             this.subscription = subscription;
         }
 
-        private TopicFilter filter() {
+        TopicFilter filter() {
             return subscription.share().filter();
         }
 

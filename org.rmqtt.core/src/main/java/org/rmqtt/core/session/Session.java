@@ -387,6 +387,10 @@ public final class Session implements LocalClient {
         return connection;
     }
 
+    int keepAliveSeconds() {
+        return keepAliveSeconds;
+    }
+
     /** Whether the session is over. */
     public boolean isEnded() {
         return residence.state().isFinal();

@@ -31,20 +31,28 @@ import org.rmqtt.api.packet.Will;
 /** A client of a {@link SteppedNode} with a clean session. Its socket has unlimited buffers. */
 public final class SteppedClient implements Connection {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
-    private static final ConnectionInfo INFO = new ConnectionInfo(
-            "tcp.test",
-            ADDRESS,
-            ADDRESS,
-            null,
-            new ConnectionPolicy(
-                    new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
-                    ConnectionPolicy.DEFAULT.keepAlive(),
-                    new ConnectionPolicy.Delivery(16, 1000, 0, Duration.ofSeconds(1), Duration.ZERO),
-                    ConnectionPolicy.DEFAULT.limits(),
-                    ConnectionPolicy.DEFAULT.expiry()));
+
+    private static ConnectionInfo listener(int window) {
+        return new ConnectionInfo(
+                "tcp.test",
+                ADDRESS,
+                ADDRESS,
+                null,
+                new ConnectionPolicy(
+                        new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
+                        ConnectionPolicy.DEFAULT.keepAlive(),
+                        new ConnectionPolicy.Delivery(window, 1000, 0, Duration.ofSeconds(1), Duration.ZERO),
+                        ConnectionPolicy.DEFAULT.limits(),
+                        ConnectionPolicy.DEFAULT.expiry()));
+    }
+
+    private final ConnectionInfo info;
 
     /** Each as {@code topic=payload}. */
     public final List<String> messages = new ArrayList<>();
+
+    /** The packet identifiers of those. */
+    public final List<Integer> packetIds = new ArrayList<>();
 
     /** The other packets after the CONNACK. */
     public final List<MqttPacket> replies = new ArrayList<>();
@@ -80,7 +88,13 @@ public final class SteppedClient implements Connection {
     }
 
     /** A connection that has not sent CONNECT. */
-    SteppedClient(SteppedNode node, int loop) {
+    public SteppedClient(SteppedNode node, int loop) {
+        this(node, loop, 16);
+    }
+
+    /** The same, on a listener with this {@code max_inflight}. */
+    public SteppedClient(SteppedNode node, int loop, int window) {
+        this.info = listener(window);
         this.node = node;
         this.loop = node.all().get(loop);
         handler = node.broker.gate().open(this);
@@ -138,7 +152,7 @@ public final class SteppedClient implements Connection {
 
     @Override
     public ConnectionInfo info() {
-        return INFO;
+        return info;
     }
 
     @Override
@@ -160,6 +174,7 @@ public final class SteppedClient implements Connection {
     public boolean publish(
             Message message, SharedFrames shared, QoS qos, boolean retain, boolean dup, int packetId, int[] ids) {
         beforeMessage.run();
+        packetIds.add(packetId);
         return messages.add(message.topic() + "=" + new String(message.payload(), UTF_8));
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +34,7 @@ import org.rmqtt.core.broker.SteppedClient;
 import org.rmqtt.core.broker.SteppedNode;
 import org.rmqtt.core.budget.Steps;
 
-/** Backpressure holds a client's requests, and nothing that could relieve it. */
+/** Backpressure holds a client's packets in order, and loses none that only a budget or a rate limit has delayed. */
 class InboundFlowTest {
     private static final int WINDOW = 16;
     private static final int HEAP = 64 << 20;
@@ -119,24 +120,25 @@ class InboundFlowTest {
     @ParameterizedTest
     @EnumSource(
             mode = EXCLUDE,
-            names = {"BUDGET", "BYTE_RATE", "UNWRITABLE"})
-    void acknowledgementsAndPingsPassHeldRequestsWhichStayInOrder(Hold reason) {
+            names = {"BUDGET", "BYTE_RATE", "UNWRITABLE", "SUBACK"})
+    void onlyPingsPassAHeldMessage(Hold reason) {
         SteppedClient worker = hold(worker(QoS.AT_LEAST_ONCE), reason);
         send(worker, message("1"), new PubAck(1), PingReq.INSTANCE, message("2"));
         elapse(3);
 
-        assertThat(worker.messages).hasSize(WINDOW + 1);
+        assertThat(worker.messages).hasSize(WINDOW);
         assertThat(worker.replies).containsExactly(PingResp.INSTANCE);
         assertThat(watcher.messages).isEmpty();
         worker.write(message("3"));
         release(worker, reason);
         assertThat(watcher.messages).containsExactly("out=1", "out=2", "out=3");
+        assertThat(worker.messages).hasSize(WINDOW + 1);
     }
 
     @Test
     void aDeliveryWithQos2CompletesDuringAHold() {
         SteppedClient worker = hold(worker(QoS.EXACTLY_ONCE), Hold.STORAGE);
-        send(worker, message("1"), new PubRec(1));
+        send(worker, new PubRec(1));
         send(worker, new PubComp(1));
 
         assertThat(worker.replies).containsExactly(new PubRel(1));
@@ -144,11 +146,11 @@ class InboundFlowTest {
     }
 
     @Test
-    void pubRelPassesHeldMessagesExceptItsOwnRetransmission() {
+    void pubRelDoesNotPassTheRetransmissionOfItsMessage() {
         SteppedClient client = connect("client", 0);
         Publish second = publish("out", new byte[] {'2'}, QoS.EXACTLY_ONCE, 2);
         send(client, publish("out", new byte[] {'1'}, QoS.EXACTLY_ONCE, 1), second);
-        send(hold(client, Hold.STORAGE), second, new PubRel(1), new PubRel(2));
+        send(hold(client, Hold.STORAGE), new PubRel(1), second, new PubRel(2));
 
         assertThat(client.replies).endsWith(new PubComp(1));
         release(client, Hold.STORAGE);
@@ -196,7 +198,9 @@ class InboundFlowTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EXCLUDE, names = "UNWRITABLE")
+    @EnumSource(
+            mode = EXCLUDE,
+            names = {"UNWRITABLE", "BUDGET", "BYTE_RATE", "PUBLISH_RATE", "SUBACK"})
     void theWillOfAClosedConnectionDoesNotWaitForEver(Hold reason) {
         SteppedClient client = hold(connect("client", 0), Hold.PUBLISH_RATE);
         send(client, message("held"));
@@ -205,6 +209,62 @@ class InboundFlowTest {
 
         assertThat(watcher.messages).containsExactly(WILL);
         assertThat(counter("discarded")).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"BUDGET", "BYTE_RATE", "PUBLISH_RATE"})
+    void messagesThatAreOnlyPacedOutliveAReset(Hold reason) {
+        SteppedClient client = hold(connect("client", 10), Hold.ANSWER);
+        send(client, message("held"));
+        release(hold(client, reason), Hold.ANSWER);
+        client.handler.onClosed(new IOException("reset"));
+        elapse(120);
+        release(client, reason);
+
+        assertThat(watcher.messages).containsExactly("out=held", WILL);
+    }
+
+    @Test
+    void aBrokenConnectionIsReadUpToItsDisconnect() {
+        SteppedClient client = connect("client", 0);
+        client.setWritable(false);
+        IntStream.range(0, 2000).forEach(i -> client.write(message("m")));
+        send(client, GOODBYE);
+        client.handler.onBroken();
+        node.settle();
+
+        assertThat(watcher.messages).hasSize(2000).containsOnly("out=m");
+        assertThat(client.isClosed()).isTrue();
+    }
+
+    @Test
+    void aBrokenConnectionWithMoreThanCanBeHeldEndsAtAFullQueue() {
+        SteppedClient client = hold(connect("client", 0), Hold.FULL_QUEUE);
+        flood(client);
+        client.handler.onBroken();
+        elapse(6);
+
+        assertThat(watcher.messages).containsExactly(WILL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReconnectWaitsTwoSecondsForTheMessagesOfThePreviousConnection(boolean finishes) {
+        SteppedClient previous = hold(connect("client", 0), Hold.PUBLISH_RATE);
+        send(previous, message("held"), GOODBYE);
+        SteppedClient next = new SteppedClient(node, 1);
+        send(next, new Connect(MqttVersion.V3_1_1, "client", true, 0, null, null, null, PropertySet.NONE));
+        elapse(1);
+        assertThat(next.replies).isEmpty();
+        if (finishes) {
+            release(previous, Hold.PUBLISH_RATE);
+        }
+        node.elapse(finishes ? 10 : 2000);
+        node.settle();
+
+        assertThat(next.replies).hasSize(1);
+        assertThat(watcher.messages).hasSize(finishes ? 1 : 0);
+        assertThat(counter("discarded")).isEqualTo(finishes ? 0 : 1);
     }
 
     @ParameterizedTest
@@ -254,8 +314,9 @@ class InboundFlowTest {
         assertThat(heldBytes).isBetween(BUDGET, 4 * BUDGET + LARGE);
 
         SteppedClient worker = hold(worker(QoS.AT_LEAST_ONCE), Hold.FULL_QUEUE);
-        send(worker, message("1"), new PubAck(1));
-        assertThat(worker.messages).hasSize(WINDOW + 1);
+        send(worker, message("1"), PingReq.INSTANCE);
+        elapse(1);
+        assertThat(worker.replies).containsExactly(PingResp.INSTANCE);
 
         fleet.forEach(device -> device.close(null));
         elapse(6);
@@ -287,20 +348,17 @@ class InboundFlowTest {
     }
 
     @Test
-    void acknowledgementsBeyondTheBoundCountBeforeTheClientIsDisconnected() {
+    void acknowledgementsBeyondTheBoundWaitToo() {
         SteppedClient worker = hold(worker(QoS.AT_LEAST_ONCE), Hold.FULL_QUEUE);
         flood(worker);
-        send(worker, new PubAck(1));
-        elapse(29);
+        send(worker, new PubAck(1), message("last"));
+        elapse(60);
         assertThat(worker.messages).hasSize(WINDOW);
-        elapse(1);
-        assertThat(worker.messages).hasSize(WINDOW + 1);
 
         release(worker, Hold.FULL_QUEUE);
-        send(worker, message("behind a gap"));
-        elapse(5);
-        assertThat(watcher.messages).containsExactly(WILL);
-        assertThat(counter("disconnected")).isOne();
+        assertThat(worker.messages).hasSize(WINDOW + 1);
+        assertThat(watcher.messages).containsExactly("out=last");
+        assertThat(counter("discarded")).isZero();
     }
 
     @Test

@@ -28,6 +28,7 @@ final class Inbound {
     private boolean isEmitting;
     private boolean isResuming;
     private boolean isEnded;
+    private boolean readsToEnd;
     private boolean hasGoodbye;
     private boolean isAfterConnect;
     private boolean isRefused;
@@ -80,7 +81,7 @@ final class Inbound {
     void end() {
         isEnded = true;
         channel.config().setAutoRead(false);
-        if (isEager()) {
+        if (isEager() && !isResuming) {
             connection.onDrained();
         }
     }
@@ -88,9 +89,20 @@ final class Inbound {
     /** After a CONNECT the socket is read until more data arrives, because NIO would not notice that the client gives up. */
     void pause() {
         isPaused = true;
-        if (!isAfterConnect || input.buffer().isReadable()) {
+        if (!readsToEnd && (!isAfterConnect || input.buffer().isReadable())) {
             channel.config().setAutoRead(false);
         }
+    }
+
+    /** The client has gone: reads what the socket still has, even while paused. The socket's buffer bounds that. */
+    void readToEnd() {
+        readsToEnd = true;
+        channel.config().setAutoRead(!isEnded);
+    }
+
+    /** Whether packets may have arrived that have not been handed out. */
+    boolean hasBacklog() {
+        return (isPaused || isResuming) && input.buffer().isReadable();
     }
 
     /** Whether the stream has ended, and all of it has been handled. */

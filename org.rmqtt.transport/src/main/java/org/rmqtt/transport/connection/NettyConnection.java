@@ -7,6 +7,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.ChannelOutputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.CodecException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
@@ -49,7 +51,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
     private static final AtomicLong IDS = new AtomicLong();
 
-    /** How long the packets of a client that has gone may still be read. */
+    /** How long the socket of a client that has gone is still read. */
     private static final long DRAIN_SECONDS = 2;
 
     // lives as long as the connection
@@ -73,7 +75,13 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private boolean isDirty;
     private boolean isUrgent;
     private boolean wasFull;
-    private boolean hasWriteFailed;
+
+    /** From CONNACK on, unless there is an internal error. */
+    private boolean drainsAfterClose;
+
+    /** Nothing can be sent any more. What the client has sent is still handed out, even after the channel has closed. */
+    private boolean isBroken;
+
     private boolean isClosed;
     private Throwable closeCause;
     private boolean isTimedOut;
@@ -184,6 +192,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelOutputShutdownEvent) {
+            loop.execute(this::onWriteFailed);
+        }
         boolean isEnd = event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent;
         if (isEnd && closer == null) {
             inbound.end();
@@ -248,15 +259,50 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     void onFailure(Throwable cause) {
         LOG.error("Connection {} from {} closed after an internal error", id, info.remoteText(), cause);
         closeCause = cause;
+        drainsAfterClose = false;
+        if (isBroken) {
+            // the channel may have closed already
+            loop.execute(this::onGone);
+        }
         channel.close();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (move == null) {
-            onGone();
-        } else {
+        if (move != null) {
             move.onInactive();
+        } else if (drainsAfterClose && isOpen() && inbound.hasBacklog() && hasMemoryForBacklog()) {
+            markBroken();
+            inbound.end();
+        } else {
+            onGone();
+        }
+    }
+
+    private boolean hasMemoryForBacklog() {
+        if (DirectMemory.isScarce(channel.alloc())) {
+            closeCause = new IOException("its unprocessed packets were discarded for lack of off-heap memory");
+            return false;
+        }
+        return true;
+    }
+
+    /** A client that closes without reading its replies causes a reset. Its last packets may still be in the socket. */
+    private void onWriteFailed() {
+        if (isOpen() && !isBroken) {
+            markBroken();
+            if (!DirectMemory.isScarce(channel.alloc())) {
+                inbound.readToEnd();
+            }
+            loop.schedule(channel::close, DRAIN_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private void markBroken() {
+        if (!isBroken) {
+            isBroken = true;
+            output.release();
+            attempt(handler::onBroken);
         }
     }
 
@@ -268,7 +314,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
         isClosed = true;
         inbound.release();
         output.release();
-        attempt(() -> handler.onClosed(closer == null || isTimedOut ? closeCause : null));
+        attempt(() -> handler.onClosed(closer == null || isTimedOut || isBroken ? closeCause : null));
     }
 
     @Override
@@ -293,13 +339,18 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
                 streams == null
                         ? parameters
                         : new Negotiated(parameters.maximumPacketSize(), 0, parameters.problemInformation()));
+        drainsAfterClose = true;
+        if (channel instanceof DuplexChannel) {
+            // a failed write then shuts down only the output
+            channel.config().setAutoClose(false);
+        }
         onNegotiated.run();
     }
 
     @Override
     public void send(MqttPacket packet) {
         MqttVersion version = inbound.version();
-        if (closer != null || isClosed || version == null) {
+        if (closer != null || isClosed || isBroken || version == null) {
             return;
         }
         if (streams != null) {
@@ -337,7 +388,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             boolean dup,
             int packetId,
             int[] subscriptionIds) {
-        if (closer != null || isClosed) {
+        if (closer != null || isClosed || isBroken) {
             return true;
         }
         if (streams != null) {
@@ -374,17 +425,16 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             isDirty = false;
             output.flush();
             tellWritable();
-            if (inbound.isPaused() && !hasWriteFailed && output.hasFailed()) {
-                // after the client's close_notify, TLS fails a write without sending it, so no reset closes the channel
-                hasWriteFailed = true;
-                loop.schedule(channel::close, DRAIN_SECONDS, TimeUnit.SECONDS);
+            if (output.hasFailed()) {
+                // after the client's close_notify, TLS fails a write without sending it, so no reset follows
+                onWriteFailed();
             }
         }
     }
 
     @Override
     public boolean isWritable() {
-        return !isClosed && output.isWritable();
+        return !isClosed && !isBroken && output.isWritable();
     }
 
     @Override
@@ -394,7 +444,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public SendProgress sendProgress() {
-        return isClosed ? SendProgress.UNKNOWN : SendProgressProbe.measure(channel, writtenBytes, pendingBytes());
+        return isClosed || isBroken
+                ? SendProgress.UNKNOWN
+                : SendProgressProbe.measure(channel, writtenBytes, pendingBytes());
     }
 
     @Override
@@ -449,7 +501,10 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private void startClosing(boolean lingers) {
         inbound.release();
         closer = new ConnectionCloser(this, channel, output, lingers);
-        if (move == null) {
+        if (isBroken) {
+            loop.execute(this::onGone);
+            channel.close();
+        } else if (move == null) {
             closer.start();
         }
     }

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -188,7 +189,7 @@ final class Output {
         onSent.accept(bytes.readableBytes());
         ChannelFuture written = channel.write(bytes);
         lastWrite = written;
-        if (written.isDone() && !written.isSuccess()) {
+        if (written.cause() != null && !(written.cause() instanceof IOException)) {
             // there was no memory for it, and the client would take what follows for the rest of this packet
             channel.close();
         }

@@ -98,10 +98,35 @@ class PausedReadingTest {
                 sendUntilPaused(client, served);
                 probe(served.connection());
             }
-            served.awaitClosed();
+            Await.until("the closed peer is noticed", served::isBroken);
             assertThat(served.waitingPackets())
                     .as("CONNECT and the first PUBLISH")
                     .isEqualTo(2);
+            served.connection().loop().execute(() -> served.connection().close(null));
+            served.awaitClosed();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("transports")
+    void whatArrivedBeforeAResetIsHandedOutBeforeTheClose(String mechanism, String kind) throws Exception {
+        try (Listening server = listen(mechanism, kind)) {
+            Served served;
+            try (TestClient client = open(server, kind)) {
+                client.connect(MqttVersion.V3_1_1);
+                served = server.gate.take();
+                sendUntilPaused(client, served);
+                client.send(LARGE);
+                client.send(packet(0xE0));
+            }
+            probe(served.connection());
+            Await.until("the closed peer is noticed", served::isBroken);
+            served.connection().loop().execute(served.connection()::resumeReading);
+
+            served.awaitClosed();
+            assertThat(served.waitingPackets())
+                    .as("CONNECT, two PUBLISH and DISCONNECT")
+                    .isEqualTo(4);
         }
     }
 }

@@ -58,6 +58,7 @@ public final class SimClient {
     private final String id;
     private final boolean isClean;
     private int latencyMicros;
+    private int publishWindow = WINDOW;
     private final Queue<Published> backlog = new ArrayDeque<>();
     private final Map<Integer, Outgoing> inFlight = new LinkedHashMap<>();
     private final Set<Integer> unreleased = new TreeSet<>();
@@ -239,6 +240,12 @@ public final class SimClient {
     /** Each connection has a will for the topic {@code will/<id>}, with the text of {@link #willText}. */
     public SimClient withWill(QoS qos) {
         willQos = qos;
+        return this;
+    }
+
+    /** It writes each message at once, so that its acknowledgements are behind it. */
+    public SimClient withoutPublishWindow() {
+        publishWindow = 65_535;
         return this;
     }
 
@@ -528,7 +535,7 @@ public final class SimClient {
     }
 
     private void pump() {
-        while (isConnected() && !backlog.isEmpty() && inFlight.size() < WINDOW) {
+        while (isConnected() && !backlog.isEmpty() && inFlight.size() < publishWindow) {
             Outgoing next = new Outgoing(new Publication(this, backlog.remove(), now()));
             publications.add(next.publication);
             if (next.message.qos() == QoS.AT_MOST_ONCE) {
@@ -536,7 +543,7 @@ public final class SimClient {
                 continue;
             }
             do {
-                lastPacketId = lastPacketId % PACKET_IDS + 1;
+                lastPacketId = lastPacketId % Math.max(PACKET_IDS, publishWindow) + 1;
             } while (inFlight.containsKey(lastPacketId));
             inFlight.put(lastPacketId, next);
             transmit(lastPacketId, next, false);

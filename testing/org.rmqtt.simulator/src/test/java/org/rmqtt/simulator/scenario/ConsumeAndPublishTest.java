@@ -1,0 +1,160 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.routing.DrainReserve;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimClient.Published;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimQueues;
+
+/** An MQTT 3 worker publishes its results and then acknowledges its job, while a queue or the disk is full. */
+class ConsumeAndPublishTest extends ClusterScenario {
+    private static final int LIMIT = 20;
+
+    private SimQueues queues;
+
+    /** The queues "a" and "b" are short, and "long" is not. */
+    private void start(int nodes) {
+        Map<String, Object> properties = new TreeMap<>();
+        List<String> names = List.of("a", "b", "long");
+        for (int i = 0; i < names.size(); i++) {
+            properties.put("queues." + i + ".name", names.get(i));
+            properties.put("queues." + i + ".topic_filter", names.get(i));
+            properties.put("queues." + i + ".max_messages", i < 2 ? LIMIT : 100_000);
+        }
+        queues = new SimQueues(
+                create(1, new SimCluster.Settings(nodes, Duration.ofSeconds(5), 256 << 20, 1 << 30)), properties);
+        cluster.start();
+        settle();
+    }
+
+    /** Returns how many of 200 messages are accepted. */
+    private int fill(String topic, int size) {
+        SimClient source = new SimClient(cluster, "source", true).withMqtt5(16).withLatency(100);
+        connect(source, 1);
+        for (int i = 0; i < 200 && source.acknowledged().size() == i; i++) {
+            source.publish(new Published(topic, topic + i, QoS.AT_LEAST_ONCE, false, size));
+            until("the message is answered", source::isQuiet);
+        }
+        return source.acknowledged().size();
+    }
+
+    private static String filterOf(String queue) {
+        return "$share/$queue:" + queue + "/" + queue;
+    }
+
+    /** A result is the text of its job and a plus sign. Jobs that have so many of those have no result. */
+    private SimClient worker(String id, String target, int generations, int size) {
+        SimClient worker =
+                new SimClient(cluster, id, false).withoutPublishWindow().withLatency(100);
+        worker.acknowledgeManually(job -> {
+            String text = SimClient.text(job.payload());
+            if (!text.endsWith("+".repeat(generations))) {
+                worker.publish(new Published(target, text + "+", QoS.AT_LEAST_ONCE, false, size));
+            }
+            acknowledge(worker, job);
+        });
+        connect(worker, cluster.nodes().size());
+        return worker;
+    }
+
+    private SimClient startWorker(String id, String queue, String target, int generations, int size) {
+        SimClient worker = worker(id, target, generations, size);
+        worker.subscribe(filterOf(queue), QoS.AT_LEAST_ONCE);
+        return worker;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aFullSecondQueueLeavesTheJobsInTheFirst(int nodes) {
+        start(nodes);
+        int jobs = fill("long", 0);
+        SimClient killed = startWorker("killed", "long", "b", 1, 0);
+        cluster.scheduler().runFor(120_000);
+        assertThat(killed.received()).hasSizeLessThan(jobs).doesNotHaveDuplicates();
+        assertThat(queues.sum("redelivered"))
+                .as("its acknowledgements are only held")
+                .isZero();
+        killed.close();
+        cluster.scheduler().runFor(10_000);
+
+        startWorker("restarted", "long", "b", 1, 0);
+        SimClient consumer = clean("consumer", 1);
+        consumer.subscribe(filterOf("b"), QoS.AT_LEAST_ONCE);
+        until("each job has a result", () -> Set.copyOf(consumer.received()).size() == jobs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aWorkerThatReplacesEachJobOfItsFullQueueNeverUsesUpTheReserve(int nodes) {
+        start(nodes);
+        int size = 64 << 10;
+        int jobs = fill("a", size);
+        int generations = 2 * DrainReserve.MAX_BYTES / size / jobs;
+        SimClient worker = startWorker("worker", "a", "a", generations, size);
+
+        until("all are done", () -> worker.deliveries().size() == jobs * (generations + 1));
+    }
+
+    @Test
+    void twoFullQueuesThatFeedEachOtherDrain() {
+        start(1);
+        int jobs = fill("a", 0) + fill("b", 0);
+        SimClient one = startWorker("one", "a", "b", 3, 0);
+        SimClient other = startWorker("other", "b", "a", 3, 0);
+
+        until("all are done", () -> one.deliveries().size() + other.deliveries().size() == 4 * jobs);
+    }
+
+    @Test
+    void aQueueThatOnlyGrowsStopsAtTheReserveHoweverManyWorkersItHas() {
+        start(1);
+        fill("a", 0);
+        int size = DrainReserve.MAX_BYTES / 4;
+        List<SimClient> workers =
+                IntStream.range(0, 3).mapToObj(i -> clean("worker" + i, 1)).toList();
+        for (SimClient worker : workers) {
+            worker.acknowledgeManually(job -> {});
+            subscribe(worker, filterOf("a"), QoS.AT_LEAST_ONCE);
+            IntStream.range(0, 2)
+                    .forEach(i -> worker.publish(new Published("a", worker.id() + i, QoS.AT_LEAST_ONCE, false, size)));
+            settle();
+        }
+
+        assertThat(workers).flatMap(SimClient::acknowledged).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, in", "3, in", "1, long", "3, long"})
+    void aWorkerDrainsAFullDisk(int nodes, String topic) {
+        start(nodes);
+        SimClient archive = persistent("archive", 1);
+        subscribe(archive, "out", QoS.AT_LEAST_ONCE);
+        archive.disconnect();
+        SimClient worker = worker("worker", "out", 1, 0);
+        subscribe(worker, topic.equals("in") ? topic : filterOf(topic), QoS.AT_LEAST_ONCE);
+        worker.disconnect();
+        settle();
+        cluster.nodes().forEach(node -> node.setQuota(1 << 20));
+        int jobs = fill(topic, 16 << 10);
+        assertThat(jobs).isLessThan(200);
+        settle();
+
+        connect(worker, nodes);
+        // its SUBACK waits for the disk
+        worker.subscribe("commands", QoS.AT_LEAST_ONCE);
+        until("each job has a result", () -> worker.acknowledged().size() == jobs);
+    }
+}
