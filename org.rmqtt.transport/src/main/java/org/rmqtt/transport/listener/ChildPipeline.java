@@ -146,9 +146,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
 
     private void upgrade() {
         if (settings.socket().kind().isWebSocket()) {
-            int maxPacketSize = settings.policy().limits().maxPacketSize();
-            channel.pipeline()
-                    .addLast(new WebSocketStage(maxPacketSize, settings.webSocketPath(), this::onRefused, this::open));
+            channel.pipeline().addLast(new WebSocketStage(settings.webSocketPath(), this::onRefused, this::open));
         } else {
             open();
         }

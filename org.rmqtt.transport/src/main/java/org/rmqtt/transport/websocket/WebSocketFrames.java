@@ -5,14 +5,9 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
-import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
-import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
-import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +20,9 @@ import java.util.function.Consumer;
 final class WebSocketFrames extends ChannelDuplexHandler {
     private static final long GOODBYE_SECONDS = 5;
 
+    private final FrameParser inbound = new FrameParser();
     private final PacketFrames outbound = new PacketFrames();
     private final Consumer<String> refused;
-    private boolean isEnded;
     private boolean isClosing;
 
     /**
@@ -41,34 +36,33 @@ final class WebSocketFrames extends ChannelDuplexHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (isEnded || isClosing || !(message instanceof WebSocketFrame frame)) {
+        if (inbound.end() != null || isClosing || !(message instanceof ByteBuf bytes)) {
             ReferenceCountUtil.release(message);
             return;
         }
-        if (frame instanceof BinaryWebSocketFrame || frame instanceof ContinuationWebSocketFrame) {
-            ctx.fireChannelRead(frame.content());
+        inbound.decode(bytes, ping -> pong(ctx, ping));
+        if (bytes.isReadable()) {
+            ctx.fireChannelRead(bytes);
+        } else {
+            bytes.release();
+        }
+        FrameParser.End end = inbound.end();
+        if (end == null || isClosing) {
             return;
         }
-        try {
-            control(ctx, frame);
-        } finally {
-            frame.release();
+        if (end.violation() == null) {
+            // the connection answers with a close of its own when it has handed out what came before
+            ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        } else {
+            refused.accept(end.violation());
+            goodbye(ctx, end.status(), ctx.newPromise());
         }
     }
 
-    private void control(ChannelHandlerContext ctx, WebSocketFrame frame) {
-        if (frame instanceof PingWebSocketFrame) {
-            // a client that does not read its pongs gets none
-            if (ctx.channel().isWritable() && outbound.isBetweenPackets()) {
-                ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
-            }
-        } else if (frame instanceof CloseWebSocketFrame) {
-            // the connection answers with a close of its own when it has handed out what came before
-            isEnded = true;
-            ctx.fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
-        } else if (!(frame instanceof PongWebSocketFrame)) {
-            refused.accept("the client sent a WebSocket frame that is not binary [MQTT5-6.0.0-1]");
-            goodbye(ctx, WebSocketCloseStatus.INVALID_MESSAGE_TYPE, ctx.newPromise());
+    private void pong(ChannelHandlerContext ctx, ByteBuf ping) {
+        // a client that does not read its pongs gets none
+        if (ctx.channel().isWritable() && outbound.isBetweenPackets()) {
+            ctx.writeAndFlush(new PongWebSocketFrame(ping));
         }
     }
 
@@ -83,16 +77,6 @@ final class WebSocketFrames extends ChannelDuplexHandler {
             ctx.close(promise);
         } else {
             goodbye(ctx, WebSocketCloseStatus.NORMAL_CLOSURE, promise);
-        }
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof CorruptedWebSocketFrameException corrupted && !isClosing) {
-            refused.accept("invalid WebSocket frame: " + cause.getMessage());
-            goodbye(ctx, corrupted.closeStatus(), ctx.newPromise());
-        } else {
-            ctx.fireExceptionCaught(cause);
         }
     }
 

@@ -19,7 +19,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
@@ -49,10 +49,7 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
     private static final int MAX_HEADERS = 64 << 10;
 
     private static final int MAX_CONTENT = 8192;
-    private static final int LEAST_FRAME = 64 << 10;
-    private static final int FRAME_OVERHEAD = 16;
 
-    private final int maxFrameSize;
     private final String onlyPath;
     private final Consumer<String> refused;
     private final Runnable next;
@@ -60,13 +57,11 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
     /**
      * A stage to be added to a channel.
      *
-     * @param maxPacketSize the largest MQTT packet in bytes; a frame may be that large, and always 64 KiB
      * @param onlyPath the path on which there is MQTT; empty for every path
      * @param refused gets the reason if the client is refused
      * @param next adds the handlers of the next stage at the end of the pipeline
      */
-    public WebSocketStage(int maxPacketSize, String onlyPath, Consumer<String> refused, Runnable next) {
-        this.maxFrameSize = Math.max(LEAST_FRAME, maxPacketSize + FRAME_OVERHEAD);
+    public WebSocketStage(String onlyPath, Consumer<String> refused, Runnable next) {
         this.onlyPath = onlyPath;
         this.refused = refused;
         this.next = next;
@@ -121,12 +116,6 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
     }
 
     private void upgrade(ChannelHandlerContext ctx, FullHttpRequest request, String protocol) {
-        WebSocketDecoderConfig config = WebSocketDecoderConfig.newBuilder()
-                .maxFramePayloadLength(maxFrameSize)
-                .allowExtensions(false)
-                .closeOnProtocolViolation(false)
-                .withUTF8Validator(false)
-                .build();
         String url = "ws://" + request.headers().get(HttpHeaderNames.HOST, "") + request.uri();
         if (protocol.isEmpty()) {
             request.headers().remove(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL);
@@ -135,7 +124,7 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
             request.headers().set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, protocol);
         }
         WebSocketServerHandshaker handshaker =
-                new WebSocketServerHandshakerFactory(url, protocol, config).newHandshaker(request);
+                new WebSocketServerHandshakerFactory(url, protocol, false).newHandshaker(request);
         if (handshaker == null) {
             refuse(ctx, HttpResponseStatus.UPGRADE_REQUIRED, "unsupported WebSocket version");
             return;
@@ -152,6 +141,8 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
             ctx.close();
             return;
         }
+        // the handshaker has added Netty's decoder, which buffers whole frames
+        ctx.pipeline().remove(WebSocketFrameDecoder.class);
         ctx.pipeline().addLast(new WebSocketFrames(refused));
         next.run();
         ctx.pipeline().remove(this);

@@ -218,11 +218,14 @@ class WebSocketListenerTest {
     }
 
     @Test
-    void refusesAFrameThatIsLargerThanAnyPacket() throws Exception {
+    void limitsTheSizeOfPacketsAndNotOfFrames() throws Exception {
         try (WebSocketClient client = upgraded()) {
-            client.connect(MqttVersion.V3_1_1);
-            client.raw(hex("82 FF 000000007FFFFFFF 00000000"));
-            assertThat(client.receiveFrame(CLOSE)).startsWith(hex("03F1"));
+            client.connect(MqttVersion.V5);
+            client.raw(of(hex("82 FF 0000000100000000 00000000"), packet(0xC0)));
+            client.expect(packet(0xD0));
+            client.raw(hex("30 FFFFFF7F"));
+            client.expect(hex("E0 02 95 00"));
+            client.receiveFrame(CLOSE);
             client.expectEnd();
         }
         server.gate.take().awaitClosed();
