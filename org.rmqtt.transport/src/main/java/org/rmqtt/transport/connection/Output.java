@@ -24,6 +24,9 @@ final class Output {
     private final Channel channel;
     private final IntConsumer onSent;
     private final Predicate<ByteBufAllocator> isScarce;
+    /** Null unless each packet is written separately. */
+    private final TlsRecords records;
+
     private ByteBuf buffer;
     private int expected = SMALL;
     private ChannelFuture lastWrite;
@@ -31,7 +34,7 @@ final class Output {
     /** The size at which the buffer is next compared with the high-water mark. */
     private int nextCheck = CHECK_BYTES;
 
-    /** A payload of which the channel has a part, and what comes behind it; null if there is none. */
+    /** A buffer of which the channel has a part, and what comes behind it; null if there is none. */
     private ArrayDeque<ByteBuf> rest;
 
     /** {@code onSent} gets the size of each write, and {@code isScarce} says whether direct memory is scarce. */
@@ -39,6 +42,7 @@ final class Output {
         this.channel = channel;
         this.onSent = onSent;
         this.isScarce = isScarce;
+        this.records = TlsRecords.of(channel);
     }
 
     /** The buffer to append to. */
@@ -99,14 +103,21 @@ final class Output {
     /** Writes everything to the socket, as far as it takes it. */
     void flush() {
         write();
-        channel.flush();
+        flushChannel();
         while (rest != null && channel.isWritable()) {
             feed();
-            channel.flush();
+            flushChannel();
         }
     }
 
-    /** The channel takes more: it gets what is left of a large payload. */
+    private void flushChannel() {
+        if (records != null) {
+            records.onFlush();
+        }
+        channel.flush();
+    }
+
+    /** The channel takes more: it gets what is left of a buffer. */
     void onWritable() {
         if (rest != null) {
             flush();
@@ -116,6 +127,9 @@ final class Output {
     /** The future of the last write, or null if there is none that is not done; the channel gets everything before. */
     ChannelFuture lastWrite() {
         if (rest != null) {
+            if (records != null) {
+                records.coalesce();
+            }
             rest.forEach(this::send);
             rest = null;
             channel.flush();
@@ -159,7 +173,7 @@ final class Output {
         updateWaterMarks();
         if (rest != null) {
             rest.add(bytes);
-        } else if (bytes.isDirect() || bytes.readableBytes() <= highWaterMark) {
+        } else if (records == null && (bytes.isDirect() || bytes.readableBytes() <= highWaterMark)) {
             send(bytes);
         } else {
             rest = new ArrayDeque<>(2);
@@ -171,10 +185,11 @@ final class Output {
     /** Gives the channel pieces until it has enough. */
     private void feed() {
         updateWaterMarks();
-        while (rest != null && channel.isWritable()) {
+        while (rest != null && channel.isWritable() && (records == null || !records.needsFlush())) {
             ByteBuf first = rest.peek();
-            if (first.readableBytes() > highWaterMark) {
-                send(first.readRetainedSlice(highWaterMark));
+            int size = records == null ? highWaterMark : records.next(first, highWaterMark);
+            if (first.readableBytes() > size) {
+                send(first.readRetainedSlice(size));
             } else {
                 rest.poll();
                 if (rest.isEmpty()) {

@@ -13,6 +13,7 @@ import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.security.Network;
 import org.rmqtt.transport.connection.NettyConnection;
+import org.rmqtt.transport.connection.TlsRecords;
 import org.rmqtt.transport.proxy.ProxyHeader;
 import org.rmqtt.transport.proxy.ProxyStage;
 import org.rmqtt.transport.quic.QuicLink;
@@ -166,6 +167,9 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
     }
 
     private void open() {
+        if (!settings.coalescesTlsPackets()) {
+            TlsRecords.separatePackets(channel);
+        }
         ConnectionInfo info = new ConnectionInfo(settings.name(), remote, local, certificate, settings.policy());
         NettyConnection connection = new NettyConnection(
                 info,

@@ -245,6 +245,15 @@ import org.rmqtt.api.config.Takes;
     @Takes(change = NEW)
     String[] ciphers() default {};
 
+    /** Whether a TLS record may hold several packets. */
+    @AttributeDefinition(
+            name = "tls_coalesce_packets",
+            description = "Whether tls and wss listeners put several MQTT packets into one TLS record. This saves CPU "
+                    + "time and bandwidth, but stalls clients that read one packet per socket event, such as Home "
+                    + "Assistant.")
+    @Takes(change = NEW)
+    boolean tls__coalesce__packets() default false;
+
     /** Whether a client must show a certificate. */
     @AttributeDefinition(
             name = "cross_certificate",

@@ -14,6 +14,7 @@ import org.rmqtt.transport.tls.TlsSettings;
  * @param limits how many connections, and how long one may take to say who it is
  * @param proxyTimeout how long to wait for a PROXY header; null if connections have none
  * @param tls the certificate; null for tcp and ws
+ * @param coalescesTlsPackets whether a TLS record may hold several packets
  * @param webSocketPath the only path with MQTT for ws and wss; empty for every path
  * @param policy what the listener allows to sessions
  */
@@ -24,6 +25,7 @@ record ListenerSettings(
         Limits limits,
         Duration proxyTimeout,
         TlsSettings tls,
+        boolean coalescesTlsPackets,
         String webSocketPath,
         ConnectionPolicy policy) {
 

@@ -63,6 +63,7 @@ final class ListenerSettingsParser {
                         ? parseDuration(config.proxy__protocol__timeout())
                         : null,
                 kind.isSecure() ? tls() : null,
+                config.tls__coalesce__packets(),
                 webSocketPath(),
                 new ConnectionPolicy(access(), keepAlive(), delivery(), sessionLimits(), expiry()));
     }

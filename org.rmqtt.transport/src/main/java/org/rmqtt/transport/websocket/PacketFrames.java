@@ -2,6 +2,7 @@ package org.rmqtt.transport.websocket;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import org.rmqtt.transport.codec.wire.FixedHeader;
 
 /**
  * Puts each MQTT packet into a binary frame of its own. The borders of frames mean nothing [MQTT5-6.0.0-2], but there are
@@ -39,7 +40,7 @@ final class PacketFrames {
             ByteBuf frames = allocator.directBuffer(packets.readableBytes() + headers(packets));
             frames.writeBytes(packets, rest);
             while (packets.isReadable()) {
-                int size = packetSize(packets, packets.readerIndex());
+                int size = FixedHeader.packetSize(packets, packets.readerIndex());
                 writeHeader(frames, size);
                 int present = Math.min(size, packets.readableBytes());
                 frames.writeBytes(packets, present);
@@ -56,25 +57,11 @@ final class PacketFrames {
         int sum = 0;
         int at = packets.readerIndex() + rest;
         while (at < packets.writerIndex()) {
-            int size = packetSize(packets, at);
+            int size = FixedHeader.packetSize(packets, at);
             sum += headerSize(size);
             at += size;
         }
         return sum;
-    }
-
-    /** The size of a packet with its fixed header, MQTT 5.0 section 2.1. */
-    private static int packetSize(ByteBuf packets, int start) {
-        int length = 0;
-        int at = start + 1;
-        int shift = 0;
-        int digit;
-        do {
-            digit = packets.getByte(at++);
-            length |= (digit & 0x7F) << shift;
-            shift += 7;
-        } while (digit < 0);
-        return at - start + length;
     }
 
     private static int headerSize(int size) {

@@ -11,6 +11,7 @@ import static org.rmqtt.transport.codec.Bytes.raw;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -91,6 +92,22 @@ class TlsListenerTest {
             socket.setEnabledProtocols(new String[] {protocol});
             socket.getOutputStream().write(connect(MqttVersion.V3_1_1));
             assertThat(socket.getInputStream().readNBytes(4)).isEqualTo(packet(0x20, 0, 0));
+        }
+    }
+
+    /** A read of the JDK's socket returns at most one record. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void coalescesPacketsInARecordOnlyIfConfigured(boolean coalesces) throws Exception {
+        try (Listening server = new Listening(coalesces ? settings("tls_coalesce_packets", true) : settings());
+                Socket socket = certificates
+                        .sockets(null)
+                        .createSocket(
+                                "127.0.0.1", server.listener.boundAddress().getPort())) {
+            socket.getOutputStream().write(connect(MqttVersion.V3_1_1));
+            assertThat(socket.getInputStream().readNBytes(4)).isEqualTo(packet(0x20, 0, 0));
+            socket.getOutputStream().write(hex("C000 C000 C000"));
+            assertThat(socket.getInputStream().read(new byte[100])).isEqualTo(coalesces ? 6 : 2);
         }
     }
 
