@@ -37,6 +37,7 @@ public final class CertificateStore implements AutoCloseable {
     private final BiFunction<KeyMaterial, TlsSettings, SslContext> builder;
     private final ScheduledExecutorService watcher;
     private volatile SslContext context;
+    private volatile SslContext fragmentingContext;
     private volatile Instant end;
     private volatile ClientTrust trust;
     private volatile Runnable onRevocation = () -> {};
@@ -158,6 +159,11 @@ public final class CertificateStore implements AutoCloseable {
         return context;
     }
 
+    /** The context for new connections that request a maximum fragment length. */
+    SslContext fragmentingContext() {
+        return fragmentingContext;
+    }
+
     /** When the first certificate of the chain in force ends. */
     public Instant end() {
         return end;
@@ -168,6 +174,7 @@ public final class CertificateStore implements AutoCloseable {
         KeyMaterial own = KeyMaterial.read(settings.certificate(), settings.key(), settings.keyPassword());
         SslContext fresh = builder.apply(own, settings);
         List<X509Certificate> trusted = settings.trusted(own);
+        SslContext fragmenting = TlsContexts.fragmenting(fresh, own, settings, trusted);
         readRevocations(trusted, isOpening);
         authorities = trusted;
         own.warnings(Instant.now())
@@ -183,6 +190,7 @@ public final class CertificateStore implements AutoCloseable {
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
         context = fresh;
+        fragmentingContext = fragmenting;
     }
 
     /** On the watcher's thread. A change is taken when the files look the same twice, so that they are written fully. */

@@ -1,7 +1,9 @@
 package org.rmqtt.transport.tls;
 
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -18,6 +20,11 @@ final class TlsContexts {
 
     /** With others, such as Ed25519, BoringSSL refuses each handshake as Netty sets it up; the JDK does not. */
     private static final Set<String> OF_BORINGSSL = Set.of("RSA", "EC");
+
+    /** The JDK caches sessions on the heap. */
+    private static final int CACHED_SESSIONS = 2048;
+
+    private static final String JDK_TICKETS = "jdk.tls.server.enableSessionTicketExtension";
 
     private TlsContexts() {}
 
@@ -43,7 +50,36 @@ final class TlsContexts {
                         .map(X509Certificate::getPublicKey)
                         .map(PublicKey::getAlgorithm)
                         .allMatch(OF_BORINGSSL::contains);
-        SslContext context;
+        SslContext context = build(own, settings, trusted, boring);
+        if (settings.ticketSecret() != null) {
+            SessionTickets.share(context, settings.ticketSecret(), trusted);
+        }
+        return context;
+    }
+
+    /** The counterpart of a context for clients that request a maximum fragment length, which BoringSSL ignores. */
+    static synchronized SslContext fragmenting(
+            SslContext usual, KeyMaterial own, TlsSettings settings, List<X509Certificate> trusted) {
+        if (!(usual instanceof OpenSslContext || usual instanceof JdkSslContext)) {
+            // QUIC has no records
+            return usual;
+        }
+        // The JDK's tickets contain the certificate chain, and are too large for these clients. This is its only
+        // switch.
+        // A context that another thread creates meanwhile resumes sessions from its cache too.
+        String before = System.setProperty(JDK_TICKETS, "false");
+        try {
+            SslContext context = build(own, settings, trusted, false);
+            context.sessionContext().setSessionCacheSize(CACHED_SESSIONS);
+            return context;
+        } finally {
+            System.setProperty(JDK_TICKETS, before == null ? "true" : before);
+        }
+    }
+
+    private static SslContext build(
+            KeyMaterial own, TlsSettings settings, List<X509Certificate> trusted, boolean boring) {
+        TlsAlgorithms offered = settings.algorithms();
         try {
             SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain())
                     .sslProvider(boring ? SslProvider.OPENSSL : SslProvider.JDK)
@@ -52,16 +88,12 @@ final class TlsContexts {
             if (settings.requireClient()) {
                 builder.clientAuth(ClientAuth.REQUIRE).trustManager(trusted);
             }
-            context = builder.build();
+            return builder.build();
         } catch (SSLException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "the certificate " + settings.certificate() + " and the key " + settings.key() + " cannot be used: "
                             + e.getMessage(),
                     e);
         }
-        if (settings.ticketSecret() != null) {
-            SessionTickets.share(context, settings.ticketSecret(), trusted);
-        }
-        return context;
     }
 }

@@ -2,12 +2,15 @@ package org.rmqtt.transport.tls;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.rmqtt.transport.connection.LingeringClose;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +46,21 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-        SslHandler tls = certificates.context().newHandler(ctx.alloc());
+        ctx.pipeline().addBefore(ctx.name(), null, new ClientHelloReader(length -> addTls(ctx, length)));
+    }
+
+    private void addTls(ChannelHandlerContext ctx, int maxFragmentLength) {
+        SslHandler tls;
+        if (maxFragmentLength == 0) {
+            tls = certificates.context().newHandler(ctx.alloc());
+        } else {
+            tls = certificates.fragmentingContext().newHandler(ctx.alloc());
+            // the JDK would otherwise derive its input limit from the fragment length, without the padding of TLS 1.3
+            SSLParameters parameters = tls.engine().getSSLParameters();
+            parameters.setMaximumPacketSize(tls.engine().getSession().getPacketBufferSize());
+            tls.engine().setSSLParameters(parameters);
+            ctx.pipeline().addBefore(ctx.name(), null, new HandshakeRecords(maxFragmentLength));
+        }
         tls.setHandshakeTimeoutMillis(timeout.toMillis());
         tls.setCloseNotifyFlushTimeoutMillis(GOODBYE_MILLIS);
         ctx.pipeline().addBefore(ctx.name(), null, tls);
@@ -55,10 +72,19 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
             ctx.fireUserEventTriggered(event);
         } else if (completion.isSuccess()) {
             SslHandler tls = ctx.pipeline().get(SslHandler.class);
+            refuseRenegotiation(tls.engine());
             next.accept(ClientCertificates.chain(tls.engine().getSession()));
             ctx.pipeline().remove(this);
         } else {
             onFailure(ctx, completion.cause());
+        }
+    }
+
+    /** BoringSSL never renegotiates. With the JDK's engine, a client could demand signatures that no handshake limit counts. */
+    private static void refuseRenegotiation(SSLEngine engine) {
+        if (!(engine instanceof ReferenceCountedOpenSslEngine)
+                && engine.getSession().getProtocol().equals("TLSv1.2")) {
+            engine.setEnableSessionCreation(false);
         }
     }
 
