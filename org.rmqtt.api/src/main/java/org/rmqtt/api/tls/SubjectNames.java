@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -65,13 +66,15 @@ public final class SubjectNames {
 
     /** The first common name, also within a multi-valued RDN; null if there is none. */
     public static String commonName(X500Principal subject) {
+        return commonNames(subject).findFirst().orElse(null);
+    }
+
+    static Stream<String> commonNames(X500Principal subject) {
         return Der.Value.of(subject.getEncoded()).parts().stream()
                 .flatMap(set -> set.parts().stream())
                 .map(Der.Value::parts)
                 .filter(both -> both.get(0).identifier().equals(COMMON_NAME))
-                .map(both -> text(both.get(1)))
-                .findFirst()
-                .orElse(null);
+                .map(both -> text(both.get(1)));
     }
 
     private static String attribute(Der.Value typeAndValue) {

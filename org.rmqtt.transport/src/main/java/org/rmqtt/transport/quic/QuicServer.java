@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.rmqtt.api.tls.CaBundle;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.transport.tls.CertificateStore;
 import org.rmqtt.transport.tls.TlsSettings;
@@ -99,8 +100,7 @@ public final class QuicServer {
                         own.key(), null, own.chain().toArray(X509Certificate[]::new))
                 .applicationProtocols("mqtt", "mqttv5");
         if (settings.requireClient()) {
-            builder.clientAuth(ClientAuth.REQUIRE)
-                    .trustManager(settings.trusted(own).toArray(X509Certificate[]::new));
+            builder.clientAuth(ClientAuth.REQUIRE).trustManager(new CaBundle(settings.trusted(own)).trustManager());
         }
         return builder.build();
     }

@@ -10,10 +10,13 @@ import javax.security.auth.x500.X500Principal;
 import org.rmqtt.api.tls.CaBundle;
 
 /**
- * Checks the validity and the revocation of a client's certificates after each handshake. The handshake's trust manager treats every
- * configured CA as a trust anchor, and a resumed TLS session skips it, however old its certificate is. Immutable.
+ * Checks the validity and the revocation of a client's certificates after each handshake. A resumed TLS session skips the
+ * handshake's trust manager, however old its certificate is. Immutable.
  */
 public final class ClientTrust {
+    private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+    private static final String ANY_USAGE = "2.5.29.37.0";
+
     private final boolean requiresCertificate;
     private final CaBundle authorities;
     private final Set<Serial> revoked;
@@ -44,14 +47,26 @@ public final class ClientTrust {
         } else if (shown.isEmpty()) {
             throw new CertificateException("the TLS session has no client certificate");
         }
-        List<Serial> path = authorities.validate(shown, now, "client").stream()
-                .map(Serial::of)
-                .toList();
+        List<X509Certificate> validated = authorities.validate(shown, now, "client");
+        for (X509Certificate authority : validated.subList(1, validated.size())) {
+            checkIssuesClients(authority);
+        }
+        List<Serial> path = validated.stream().map(Serial::of).toList();
         if (isRevoked(path)) {
             throw new CertificateException("the client certificate is revoked (serial "
                     + path.get(0).number().toString(16) + ")");
         }
         return path;
+    }
+
+    /** As in OpenSSL, the extended key usage of a CA limits the certificates below it. The JDK checks only that of the client. */
+    private static void checkIssuesClients(X509Certificate authority) throws CertificateException {
+        List<String> usages = authority.getExtendedKeyUsage();
+        if (usages != null && !usages.contains(CLIENT_AUTH) && !usages.contains(ANY_USAGE)) {
+            throw new CertificateException("the client certificate depends on the CA "
+                    + authority.getSubjectX500Principal().getName().replaceAll("\\p{Cc}", "?")
+                    + ", whose extended key usage does not include clientAuth");
+        }
     }
 
     /** Whether any of these certificates is revoked. */

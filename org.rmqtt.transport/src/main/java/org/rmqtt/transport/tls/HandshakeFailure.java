@@ -4,6 +4,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Locale;
@@ -52,6 +53,11 @@ final class HandshakeFailure {
                 return "the client certificate "
                         + (cause instanceof CertificateExpiredException ? "has expired" : "is not valid yet") + " ("
                         + cause.getMessage() + ")";
+            }
+            if (cause instanceof CertificateException
+                    && String.valueOf(cause.getMessage()).startsWith("the client certificate ")) {
+                // the verdict of CaBundle
+                return cause.getMessage();
             }
             general = general == null ? known(String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)) : general;
             deepest = cause.getMessage() == null ? deepest : cause;

@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLException;
+import org.rmqtt.api.tls.CaBundle;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.TlsAlgorithms;
 
@@ -86,7 +87,7 @@ final class TlsContexts {
                     .protocols(offered.versions())
                     .ciphers(offered.enabledCiphers());
             if (settings.requireClient()) {
-                builder.clientAuth(ClientAuth.REQUIRE).trustManager(trusted);
+                builder.clientAuth(ClientAuth.REQUIRE).trustManager(new CaBundle(trusted).trustManager());
             }
             return builder.build();
         } catch (SSLException | IllegalArgumentException e) {
