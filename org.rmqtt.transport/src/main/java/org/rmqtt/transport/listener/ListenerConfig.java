@@ -357,7 +357,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "message_retry_interval",
             description = "Time without progress after which a message is resent to an MQTT 3 client; 0 for never."
-                    + " It doubles with each retry, and is checked once per second.")
+                    + " It doubles with each retry, and is checked once per second. The shipped configuration sets 0.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "1d", change = NEW)
     String message__retry__interval() default "20s";
 

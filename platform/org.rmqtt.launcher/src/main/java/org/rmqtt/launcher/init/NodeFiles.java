@@ -106,6 +106,8 @@ final class NodeFiles {
                 listener.defaults.max_inflight = 64
                 listener.defaults.max_mqueue_len = 100_000
                 listener.defaults.message_expiry_interval = "0"
+                # No resends to a connected MQTT 3 client, which would get duplicates if it acknowledges late.
+                listener.defaults.message_retry_interval = "0"
                 # Raise these for busy publishers, or for many clients behind one address.
                 listener.defaults.max_publishes_per_second = 1000
                 listener.defaults.max_connections_per_address = 1000

@@ -42,6 +42,15 @@ class InstallerTest {
     }
 
     @Test
+    void noListenerResendsToAConnectedClient() throws Exception {
+        install();
+
+        assertThat(directory.resolve("rmqtt.toml"))
+                .content()
+                .contains("listener.defaults.message_retry_interval = \"0\"");
+    }
+
+    @Test
     void nothingIsWrittenIfOneFileExists() throws Exception {
         Files.writeString(directory.resolve("passwd"), "mine");
 
