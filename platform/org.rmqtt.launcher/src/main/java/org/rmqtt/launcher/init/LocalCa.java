@@ -11,6 +11,7 @@ import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A new CA and a server certificate from it, as PEM. The JDK has no API that issues certificates, so its keytool does. */
 record LocalCa(String caCertificate, String caKey, String certificate, String key) {
@@ -20,8 +21,10 @@ record LocalCa(String caCertificate, String caKey, String certificate, String ke
     static LocalCa issue(List<String> names, Path privateDirectory) throws IOException, InterruptedException {
         Path file = privateDirectory.resolve("keys.p12");
         generate(file, "ca", "RMQTT local CA", "-validity 3650 -ext bc:c -ext ku:c=keyCertSign,cRLSign");
-        String alternatives = names.stream()
-                .map(name -> (name.matches("[\\d.]+|.*:.*") ? "ip:" : "dns:") + name)
+        // BearSSL and Mbed TLS 2 compare an address only with the DNS names, in which keytool allows no colon
+        String alternatives = Stream.concat(
+                        names.stream().map(name -> (name.matches("[\\d.]+|.*:.*") ? "ip:" : "dns:") + name),
+                        names.stream().filter(name -> name.matches("[\\d.]+")).map(address -> "dns:" + address))
                 .collect(joining(","));
         // Apple's clients reject a longer validity
         generate(
@@ -44,7 +47,9 @@ record LocalCa(String caCertificate, String caKey, String certificate, String ke
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         List<String> command =
                 new ArrayList<>(List.of(keytool, "-keystore", file.toString(), "-dname", "CN=" + subject));
-        String common = "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -groupname secp256r1 -startdate -1d";
+        // many devices support no other algorithms
+        String common =
+                "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg RSA -keysize 2048 -sigalg SHA256withRSA -startdate -1d";
         command.addAll(List.of(
                 (common + " -storepass " + STORE_PASSWORD + " -alias " + alias + " " + options).split(" ", -1)));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
