@@ -56,6 +56,7 @@ final class SessionCopy {
     private long queued;
     private long retained;
     private long withheld;
+    private long unverified;
     private long missing;
 
     SessionCopy(Persistence file, Conversion conversion, JournalFiller journal) {
@@ -220,11 +221,13 @@ final class SessionCopy {
                 continue;
             }
             OriginProto origin = message.content().getOrigin();
-            if (conversion.access.deliversRetained(
+            boolean isAuthorized = conversion.access.deliversRetained(
                     message.port(),
                     origin.getClientId(),
                     origin.hasUsername() ? origin.getUsername() : null,
-                    message.content().getTopic())) {
+                    message.content().getTopic());
+            if (isAuthorized || !message.hasExactOrigin()) {
+                unverified += isAuthorized ? 0 : 1;
                 long created = queuedForBridges.contains(messageId) ? now : now - RETAINED_AGE_MILLIS;
                 add(KeptProto.newBuilder().setRetained(encode(message, created)));
                 retained++;
@@ -267,6 +270,10 @@ final class SessionCopy {
         if (withheld > 0) {
             output.notes.add(withheld + " retained messages were not copied: Mosquitto withholds them, because their"
                     + " publishers have no write access (check_retain_source)");
+        }
+        if (unverified > 0) {
+            output.notes.add(unverified + " retained messages were copied without check_retain_source: SQLite has"
+                    + " stored the client ids or user names of their publishers as numbers, such as 42 for 0042");
         }
         if (missing > 0) {
             output.omissions.add(file.path + " refers to " + missing + " messages that it does not contain");

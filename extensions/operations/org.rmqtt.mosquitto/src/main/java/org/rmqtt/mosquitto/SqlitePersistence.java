@@ -110,7 +110,11 @@ final class SqlitePersistence extends Persistence {
                 .setProperties(properties(row.text("properties")))
                 .build();
         return new StoredMessage(
-                row.number("store_id"), row.number("expiry_time"), (int) row.number("source_port"), content);
+                row.number("store_id"),
+                row.number("expiry_time"),
+                (int) row.number("source_port"),
+                !row.isNumber("source_id") && !row.isNumber("source_username"),
+                content);
     }
 
     private static PropertiesProto properties(String json) {

@@ -78,10 +78,15 @@ final class SqliteRow {
         return new BigInteger(bigEndian).longValue();
     }
 
+    boolean isNumber(String column) {
+        long type = value(column).type();
+        return type != NULL && type < FIRST_VARIABLE;
+    }
+
     /** In a column that is declared as STRING, SQLite stores a string as a number if it looks like one. */
     String text(String column) {
         Value value = value(column);
-        if (value.type() == NULL || value.type() >= FIRST_VARIABLE) {
+        if (!isNumber(column)) {
             return StoredMessage.text(value.bytes().duplicate(), value.bytes().remaining());
         }
         if (value.type() != REAL) {

@@ -19,8 +19,9 @@ import org.rmqtt.wire.codec.WireMessages;
  *
  * @param expiresAt Unix time in seconds; 0 for never
  * @param port that of the publisher's listener; 0 if there is none
+ * @param hasExactOrigin false if the publisher's client id or user name was stored as a number, which turns 0042 into 42
  */
-record StoredMessage(long id, long expiresAt, int port, MessageProto content) {
+record StoredMessage(long id, long expiresAt, int port, boolean hasExactOrigin, MessageProto content) {
     private static final int PAYLOAD_FORMAT = 1;
     private static final int EXPIRY = 2;
     private static final int CONTENT_TYPE = 3;
@@ -45,7 +46,7 @@ record StoredMessage(long id, long expiresAt, int port, MessageProto content) {
                 .setTopic(topic(text(in, topicLength)))
                 .setPayload(ByteString.copyFrom(slice(in, payloadLength)));
         return new StoredMessage(
-                id, expiresAt, port, message.setProperties(properties(in)).build());
+                id, expiresAt, port, true, message.setProperties(properties(in)).build());
     }
 
     static OriginProto origin(String clientId, @Nullable String username) {

@@ -108,6 +108,23 @@ class SqlitePersistenceTest {
     @ParameterizedTest
     @ValueSource(strings = {"persistence_location /mosquitto/saved", "plugin_opt_db_file saved/" + NAME})
     void theImportFindsTheDatabaseOfThePlugin(String option) throws IOException {
+        assertThat(runImport(option))
+                .contains("1 sessions, 1 subscriptions, 41 queued and 2 retained", "1 will messages");
+    }
+
+    /** The publisher of 42 is stored as the number 1234, and that of a/large as a string. */
+    @Test
+    void aRetainedMessageIsWithheldOnlyIfItsPublisherIsKnownExactly() throws IOException {
+        Path acl = Files.writeString(directory.resolve("acl"), "pattern write %c\n");
+
+        assertThat(runImport("plugin_opt_db_file saved/" + NAME + "\nacl_file " + acl))
+                .contains(
+                        "and 1 retained",
+                        "1 retained messages were not copied",
+                        "1 retained messages were copied without check_retain_source");
+    }
+
+    private String runImport(String option) throws IOException {
         Files.write(Files.createDirectory(directory.resolve("saved")).resolve(NAME), Resources.read(NAME));
         // the import does not probe a WebSocket listener
         Path config = Files.writeString(
@@ -119,7 +136,6 @@ class SqlitePersistenceTest {
             config.toString(), "--out=" + directory.resolve("out"), "--data-dir=" + directory.resolve("data")
         };
         assertThat(ImportTool.run(arguments, out, out)).isEqualTo(1);
-        assertThat(printed.toString(UTF_8))
-                .contains("1 sessions, 1 subscriptions, 41 queued and 2 retained", "1 will messages");
+        return printed.toString(UTF_8);
     }
 }
