@@ -22,8 +22,8 @@ import org.rmqtt.transport.tls.TlsSettings;
  * concerns several keys, or this machine. What is wrong is refused, never bent. Stateless.
  */
 final class ListenerSettingsParser {
-    /** About what the protocol allows. */
-    private static final int MAX_PACKET_SIZE = 256 * 1024 * 1024;
+    /** The largest Remaining Length. Paho Python rejects a CONNACK with a higher Maximum Packet Size. */
+    private static final int MAX_PACKET_SIZE = 268_435_455;
 
     private static final ConfigValues.Rate NO_LIMIT = new ConfigValues.Rate(0, Duration.ofSeconds(1));
 

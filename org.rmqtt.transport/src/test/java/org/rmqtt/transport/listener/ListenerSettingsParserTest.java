@@ -109,11 +109,11 @@ class ListenerSettingsParserTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0", "0M", "1GB"})
+    @ValueSource(strings = {"0", "0M", "256MB", "1GB"})
     void takesAPacketSizeOfZeroOrBeyondTheProtocolForTheLargestThatThereIs(String size) {
         ListenerSettings settings = parse(Map.of("max_packet_size", size));
 
-        assertThat(settings.policy().limits().maxPacketSize()).isEqualTo(256 * 1024 * 1024);
+        assertThat(settings.policy().limits().maxPacketSize()).isEqualTo(268_435_455);
     }
 
     @Test
