@@ -56,7 +56,7 @@ final class OrderCheck {
             if (sent != null && message.qos() > 0 && message.kind() == Kind.ORDINARY && seen.add(message.text())) {
                 for (Flow flow : flowsOf(sent, subscriber, next)) {
                     Publication before = last.put(flow, sent);
-                    if (before != null && before.sequence() > sent.sequence()) {
+                    if (before != null && before.sequence() > sent.sequence() && !isRewound(subscriber, next, sent, before)) {
                         return Optional.of("order: " + subscriber.id() + " got '" + message.text() + "' after '"
                                 + before.message().text() + "'");
                     }
@@ -72,6 +72,15 @@ final class OrderCheck {
                 && timeline.hasReportedDrop(
                         subscriber, subscriber.connectionOf(delivery).session(), sent)
                 && (delivery.dup() || sent.is(Flag.RETRANSMITTED));
+    }
+
+    /** QoS 1 does not wait for a drop to be replicated. A replica that lacks the drop sends the message, and then the newer one again. */
+    private boolean isRewound(ClientHistory subscriber, Delivery late, Publication sent, Publication newer) {
+        List<Delivery> all = subscriber.deliveries();
+        return !subscriber.isClean()
+                && timeline.hasReportedDrop(subscriber, subscriber.connectionOf(late).session(), sent)
+                && all.subList(all.indexOf(late), all.size()).stream()
+                        .anyMatch(each -> each.message().text().equals(newer.message().text()));
     }
 
     private List<Flow> flowsOf(Publication sent, ClientHistory subscriber, Delivery delivery) {
