@@ -341,17 +341,28 @@ final class ConnectFlow {
     }
 
     private void checkSession() {
-        TakeoverWait.await(client, name(), () -> contexts.largeSessions().pace(client, info, this::checkSubscriptions));
+        TakeoverWait.await(client, name(), this::paceLargeSession);
+    }
+
+    private void paceLargeSession() {
+        if (connect.cleanStart()) {
+            admit();
+        } else {
+            contexts.largeSessions().pace(client, info, needsSubscriptionCheck(), this::checkSubscriptions);
+        }
+    }
+
+    private boolean needsSubscriptionCheck() {
+        return !client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
+                || !services().hooks().filterInterceptors().isEmpty()
+                || client.context().delivery().backlog().isOn();
     }
 
     private void checkSubscriptions() {
-        if (connect.cleanStart()
-                || client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
-                        && services().hooks().filterInterceptors().isEmpty()
-                        && !client.context().delivery().backlog().isOn()) {
-            admit();
-        } else {
+        if (needsSubscriptionCheck()) {
             SubscriptionCheck.run(client, this::subscriptionsChecked);
+        } else {
+            admit();
         }
     }
 

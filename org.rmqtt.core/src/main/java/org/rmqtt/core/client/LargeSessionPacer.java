@@ -9,7 +9,7 @@ import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.state.ClientRecord;
 
 /**
- * Spaces out the CONNECTs of a session with many subscriptions. Each may read or move all of them in one step, so a reconnect loop
+ * Spaces out the CONNECTs that read or move all subscriptions of a large session. That is one step, so a reconnect loop
  * would keep the applier of every node busy. The first CONNECT does not wait. Thread-safe.
  */
 final class LargeSessionPacer {
@@ -25,11 +25,12 @@ final class LargeSessionPacer {
     private final Set<String> paused = ConcurrentHashMap.newKeySet();
 
     /** Continues on the connection's loop when the session may be claimed; never if the connection ends while it waits. */
-    void pace(ClientConnection client, ClientInfo info, Runnable then) {
+    void pace(ClientConnection client, ClientInfo info, boolean readsSubscriptions, Runnable then) {
         ClientRecord record = client.context().delivery().routing().client(info.clientId());
         long cost = record == null || info.connection().isInner() ? 0 : record.subscriptionCost();
         SessionLoop loop = client.connection().loop();
-        if (cost < MIN_COST) {
+        boolean moves = record != null && !client.context().services().node().equals(record.owner());
+        if (cost < MIN_COST || !(moves || readsSubscriptions)) {
             then.run();
         } else if (paused.add(info.clientId())) {
             loop.schedule(
@@ -39,15 +40,15 @@ final class LargeSessionPacer {
             then.run();
         } else {
             client.context().services().throttled().report(info, ThrottleReason.LOG_COMMANDS);
-            loop.schedule(() -> retry(client, info, then), POLL_MILLIS, TimeUnit.MILLISECONDS);
+            loop.schedule(() -> retry(client, info, readsSubscriptions, then), POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void retry(ClientConnection client, ClientInfo info, Runnable then) {
+    private void retry(ClientConnection client, ClientInfo info, boolean readsSubscriptions, Runnable then) {
         if (client.connection().isAbandoned()) {
             client.connection().close(null);
         } else if (client.isOpen()) {
-            pace(client, info, then);
+            pace(client, info, readsSubscriptions, then);
         }
     }
 }

@@ -168,12 +168,42 @@ class FairProposalsTest extends ClusterScenario {
         until("it is acknowledged", () -> device.subAcks().contains(2));
     }
 
-    @Test
-    void aLargeSessionCannotMoveInATightLoop() {
+    private SimClient largeSession() {
         SimClient device = persistent("device", 1);
         device.pipeline(request(
                 1, IntStream.range(0, 100).mapToObj(i -> i + "x".repeat(32_000)).toArray(String[]::new)));
         until("it has subscribed", () -> !device.subAcks().isEmpty());
+        return device;
+    }
+
+    @Test
+    void aLargeSessionReconnectsToItsNodeWithoutAPause() {
+        SimClient device = largeSession();
+        long start = cluster.scheduler().millis();
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(connect(device, 1)).isTrue();
+        }
+        clean("device", 1);
+
+        assertThat(cluster.scheduler().millis() - start).isLessThan(500);
+    }
+
+    @Test
+    void aClientAloneSubscribesToMoreThanAWindowInOrder() {
+        SimClient backend = clean("backend", 1);
+        long start = cluster.scheduler().millis();
+
+        subscribeToMany(backend, WINDOW + 1);
+
+        until("all are acknowledged", () -> backend.subAcks().size() == WINDOW + 1);
+        assertThat(backend.subAcks()).isSorted();
+        assertThat(cluster.scheduler().millis() - start).isLessThan(2000);
+    }
+
+    @Test
+    void aLargeSessionCannotMoveInATightLoop() {
+        SimClient device = largeSession();
         commands.clear();
         long end = cluster.scheduler().millis() + 2000;
         for (int i = 1; i < 10 && cluster.scheduler().millis() < end; i++) {
