@@ -106,4 +106,29 @@ class FairSlotsTest {
         FairSlots.Request afterwards = ask(address, "*");
         assertThat(holders).containsExactly(afterwards);
     }
+
+    @Test
+    void aClientThatHasFailedDoesNotWaitWhileASlotIsFree() {
+        ask("home", "typo").failed();
+        holders.remove().release();
+
+        FairSlots.Request corrected = ask("home", "typo");
+
+        assertThat(holders).containsExactly(corrected);
+    }
+
+    @Test
+    void aFleetBehindOneAddressIsServedAlthoughOneDeviceFailsAndOneGivesUp() {
+        ask("nat", "fleet").failed();
+        FairSlots.Request impatient = ask("nat", "fleet");
+        ask(1000, "nat", "fleet");
+        nowMillis += 1000;
+        impatient.abandon();
+
+        for (int i = 0; i < 1000; i++) {
+            holders.remove().release();
+            assertThat(holders).hasSize(1);
+        }
+        assertThat(dropped).isEmpty();
+    }
 }

@@ -83,4 +83,16 @@ class PacketRoomTest {
         claims.forEach(room::giveBack);
         assertThat(room.isGranted(room.claim(tenant("last"), 1000, 1))).isTrue();
     }
+
+    @Test
+    void aStalledUploadIsLeftAloneWhileNobodyWaits() {
+        PacketRoom.Claim stalled = room.claim(tenant("stalled"), 600, 10);
+        PacketRoom.Claim gone = room.claim(tenant("gone"), 600, 10);
+        room.giveBack(gone);
+
+        room.press(gone);
+
+        assertThat(room.isGranted(stalled)).isTrue();
+        assertThat(told).isEmpty();
+    }
 }

@@ -63,4 +63,15 @@ class HandshakePacerTest {
                 .extracting(datagram -> ((DatagramPacket) datagram).sender().getPort())
                 .containsExactly(0, 1, 2, 3, 100);
     }
+
+    @Test
+    void aFleetBehindOneAddressGetsEveryStepWhileNobodyElseWaits() {
+        List<EmbeddedChannel> fleet = flood();
+
+        for (int turn = 1; turn < fleet.size() / HandshakePacer.STEPS_PER_TURN; turn++) {
+            turns.remove().run();
+        }
+
+        assertThat(fleet).allMatch(device -> device.inboundMessages().size() == 1);
+    }
 }

@@ -199,4 +199,19 @@ class LimitsTest {
             assertThat(server.listener.refused()).isOne();
         }
     }
+
+    @Test
+    void aSlowHandshakeOutlastsAnyNumberOfCompletedOnesFromItsAddress() {
+        HalfOpenConnections halfOpen = new HalfOpenConnections(4, ThrottleReporter.NONE);
+        InetAddress router = InetAddress.getLoopbackAddress();
+        List<String> evicted = new ArrayList<>();
+        halfOpen.add(router, 0, () -> evicted.add("slow"));
+
+        for (int second = 0; second < 1000; second++) {
+            halfOpen.add(router, TimeUnit.SECONDS.toNanos(second), () -> evicted.add("fast"))
+                    .remove();
+        }
+
+        assertThat(evicted).isEmpty();
+    }
 }
