@@ -2,6 +2,7 @@ package org.rmqtt.bench.cluster;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,16 +16,22 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards ports of {@link #ADDRESS} to the same ports of 127.0.0.1, and delays each direction by half a round trip. The windows of the
- * nodes bound its buffers.
+ * Forwards connections to ports of 127.0.0.1, and delays each direction by half a round trip. Without a bandwidth limit, the windows of
+ * the peers bound its buffers.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // An I/O error closes both channels, and the nodes reconnect.
-final class DelayProxy implements AutoCloseable {
+public final class DelayProxy implements AutoCloseable {
     static final String ADDRESS = "127.0.0.2";
+
+    /** A narrow link stops reading while this much is in transit. */
+    private static final int BUFFER_BYTES = 64 << 10;
 
     static {
         // Logback has no configuration here, and would print Netty's debug messages among the results
@@ -33,24 +40,43 @@ final class DelayProxy implements AutoCloseable {
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final long delayNanos;
+    private final long nanosPerByte;
 
     DelayProxy(Duration roundTrip) {
+        this(roundTrip, Long.MAX_VALUE);
+    }
+
+    /** The bandwidth applies to each direction of each connection. */
+    public DelayProxy(Duration roundTrip, long bytesPerSecond) {
+        nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
         delayNanos = roundTrip.toNanos() / 2;
     }
 
+    /** Listens on the same port of {@link #ADDRESS}. */
     void forward(int port) {
-        new ServerBootstrap()
+        bootstrap(port).bind(ADDRESS, port).syncUninterruptibly();
+    }
+
+    /** Listens on a free port of 127.0.0.1, and returns it. */
+    public int open(int targetPort) {
+        Channel server =
+                bootstrap(targetPort).bind("127.0.0.1", 0).syncUninterruptibly().channel();
+        return ((InetSocketAddress) server.localAddress()).getPort();
+    }
+
+    private ServerBootstrap bootstrap(int port) {
+        return new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .childOption(ChannelOption.AUTO_READ, false)
+                // a failed write must not discard what the client sent before it closed
+                .childOption(ChannelOption.AUTO_CLOSE, false)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel accepted) {
                         connect(accepted, port);
                     }
-                })
-                .bind(ADDRESS, port)
-                .syncUninterruptibly();
+                });
     }
 
     private void connect(Channel accepted, int port) {
@@ -71,6 +97,9 @@ final class DelayProxy implements AutoCloseable {
 
     private final class Relay extends ChannelInboundHandlerAdapter {
         private final Channel target;
+        private final Queue<Runnable> inTransit = new ArrayDeque<>();
+        private long bytesInTransit;
+        private long busyUntilNanos = System.nanoTime();
 
         Relay(Channel target) {
             this.target = target;
@@ -78,12 +107,22 @@ final class DelayProxy implements AutoCloseable {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            later(() -> target.writeAndFlush(bytes));
+            int size = ((ByteBuf) bytes).readableBytes();
+            count(context, size);
+            later(size, () -> {
+                target.writeAndFlush(bytes);
+                count(context, -size);
+            });
+        }
+
+        private void count(ChannelHandlerContext context, int bytes) {
+            bytesInTransit += bytes;
+            context.channel().config().setAutoRead(nanosPerByte == 0 || bytesInTransit < BUFFER_BYTES);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            later(target::close);
+            later(0, target::close);
         }
 
         @Override
@@ -92,8 +131,13 @@ final class DelayProxy implements AutoCloseable {
             context.close();
         }
 
-        private void later(Runnable action) {
-            loop.schedule(action, delayNanos, TimeUnit.NANOSECONDS);
+        private void later(int bytes, Runnable action) {
+            long now = System.nanoTime();
+            long sendNanos = Math.max(0, busyUntilNanos - now) + bytes * nanosPerByte;
+            busyUntilNanos = now + sendNanos;
+            // timers with different delays may fire out of order
+            inTransit.add(action);
+            loop.schedule(() -> inTransit.remove().run(), sendNanos + delayNanos, TimeUnit.NANOSECONDS);
         }
     }
 

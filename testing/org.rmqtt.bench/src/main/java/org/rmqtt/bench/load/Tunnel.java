@@ -67,6 +67,8 @@ public final class Tunnel implements AutoCloseable {
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .childOption(ChannelOption.AUTO_READ, false)
+                // a failed write must not discard what the client sent before it closed
+                .childOption(ChannelOption.AUTO_CLOSE, false)
                 .childHandler(initializer(
                         switch (protocol) {
                             case TCP -> this::connectTcp;

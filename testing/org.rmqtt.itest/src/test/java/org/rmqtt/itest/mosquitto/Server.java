@@ -13,7 +13,7 @@ import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Tools;
 
 /** A process of Mosquitto or of the broker. */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
     private final Process process;
     private final Path log;
 
@@ -37,7 +37,8 @@ final class Server implements AutoCloseable {
         }
     }
 
-    static Server mosquitto(Path directory, String config) throws IOException {
+    /** Starts Mosquitto. */
+    public static Server mosquitto(Path directory, String config) throws IOException {
         return new Server(directory, List.of("mosquitto", "-c", config), " running");
     }
 
@@ -46,6 +47,11 @@ final class Server implements AutoCloseable {
         ClassArchive.lendBundles(directory.resolve("data/1"));
         List<String> command = Jvm.rmqttd("-f", "imported/rmqtt.toml", "--data-dir", "data/1");
         command.addAll(1, List.of(jvmFlags));
+        return broker(directory, command);
+    }
+
+    /** Starts a broker whose configuration exists. */
+    public static Server broker(Path directory, List<String> command) throws IOException {
         return new Server(directory, command, "Banner RMQTT");
     }
 
