@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -141,15 +142,15 @@ final class PostLink extends BatchLink<String> {
         if (response.statusCode() / 100 == 2) {
             return;
         }
-        Duration pause =
-                RetryAfter.of(response.headers().firstValue("Retry-After").orElse(""), Instant.now());
+        Optional<String> retryAfter = response.headers().firstValue("Retry-After");
+        Duration pause = RetryAfter.of(retryAfter.orElse(""), Instant.now());
         notBeforeNanos = System.nanoTime() + pause.toNanos();
         // the response of an arbitrary server may echo the request's credentials
         lastError = "server error: " + response.statusCode()
-                + (pause.isZero() ? "" : ", Retry-After " + pause.toSeconds() + " s")
+                + (retryAfter.isEmpty() ? "" : ", Retry-After " + pause.toSeconds() + " s")
                 + (format.isInflux ? " " + new String(response.body(), UTF_8).strip() : "");
         int status = response.statusCode();
-        if (status < 400 || UNAVAILABLE.contains(status) || !pause.isZero()) {
+        if (status < 400 || UNAVAILABLE.contains(status) || retryAfter.isPresent()) {
             throw new UnavailableException(lastError);
         }
         if (TIMEOUTS.contains(status)) {
