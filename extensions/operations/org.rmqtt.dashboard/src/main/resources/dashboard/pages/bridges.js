@@ -6,6 +6,7 @@ import { button, risky, tell } from "/dashboard/forms.js";
 import { nodeName } from "/dashboard/nodes.js";
 import { addBridge, editBridge } from "/dashboard/pages/bridge-form.js";
 import { kindOf } from "/dashboard/pages/bridge-kinds.js";
+import { skipButton } from "/dashboard/pages/dead-letters.js";
 import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
@@ -21,6 +22,7 @@ function buttons(row) {
     button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
     button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
     row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
+    row.queue_messages > 0 && skipButton(path),
     may("administer") && row.queue_messages > 0 && risky("Purge the queue", question, () => call("DELETE", path + "/queue")),
     may("administer") && risky("Delete", deletion, () => everywhere("DELETE", path)),
   );

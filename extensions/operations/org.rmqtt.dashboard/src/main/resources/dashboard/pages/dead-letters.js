@@ -1,9 +1,16 @@
 // The dead letters of one bridge or work queue, with their reasons.
 import { call, get, may, withQuery } from "/dashboard/api.js";
 import { number, time } from "/dashboard/format.js";
-import { button, risky } from "/dashboard/forms.js";
+import { button, risky, tell } from "/dashboard/forms.js";
 import { actions, clientLink, excerpt, keyed, link, note, PAGE, PAYLOAD_BYTES, table } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
+
+// The button that unblocks the bridge or queue at a path.
+export const skipButton = (path) =>
+  button("Skip a failing message", async () => {
+    const { skipped } = await call("PUT", path + "/skip");
+    tell(skipped > 0 ? t("The message is being moved to the dead letters.") : t("There is no message to skip."));
+  });
 
 export async function deadLetters({ plugin, queue, name = queue }) {
   const page = queue ? "queues" : "bridges";

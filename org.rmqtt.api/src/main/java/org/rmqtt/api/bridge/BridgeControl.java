@@ -85,6 +85,11 @@ public interface BridgeControl {
         return CompletableFuture.completedFuture(0L);
     }
 
+    /** Starts to move the oldest failed message to the dead letters; returns false if this node has none, or dead letters are not stored. */
+    default boolean skip() {
+        return false;
+    }
+
     /** How it is now. */
     View view();
 

@@ -66,6 +66,11 @@ public interface QueueConsumer {
 
         /** Called once. */
         void end(Outcome outcome);
+
+        /** Called in place of {@link #end} if the client has sent DISCONNECT before the PUBACK. */
+        default void returned() {
+            end(Outcome.DISCONNECTED);
+        }
     }
 
     /** How many messages the connection may have in flight. Further ones wait in memory, so send no more. */

@@ -2,6 +2,7 @@ package org.rmqtt.api.queue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
@@ -58,6 +59,11 @@ public interface QueueControl {
      * @return completes with how many were deleted
      */
     CompletionStage<Long> purgeDeadLetters(String queue, String id);
+
+    /** Starts to move the message with the most failures to the dead letters; completes with false if no message has failed. */
+    default CompletionStage<Boolean> skip(String queue) {
+        return CompletableFuture.completedFuture(false);
+    }
 
     /** Deletes the messages of a queue; completes with how many there were. */
     CompletionStage<Long> purge(String queue);

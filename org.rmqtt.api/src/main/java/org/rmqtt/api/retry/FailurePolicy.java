@@ -6,29 +6,17 @@ import java.util.random.RandomGenerator;
  * Decides when a failed message is retried, which receiver may get it, and when it becomes a dead letter. One instance serves one destination: a work
  * queue, or an entry of a bridge.
  *
- * <p>While receivers are <em>reliable</em>, a failure counts against a message if a message that was sent after it has succeeded, unless another
- * message of the same streak of failures succeeds later, which shows an outage. Its next failures count as long as no other message is in doubt.
- *
- * <p>A message that succeeds despite such evidence shows that receivers are <em>unreliable</em>. Until they have worked for a while, only
- * <em>strikes</em> count: failures at a receiver that has succeeded since the message's last strike.
- * An outage causes at most one, and a broken receiver none.
+ * <ul>
+ *   <li>The failures of a message count once a later message has succeeded, unless the receiver is down.
+ *   <li>A receiver is down when {@value #RETRY_BUDGET} different messages have failed in a row without counting.
+ *   <li>A successful retry restarts the counts of the messages that failed in the same run, because that was an outage.
+ * </ul>
  *
  * <p>The policy has no clock and does no I/O. Times are in any one unit. Not thread-safe.
  */
 public final class FailurePolicy {
-    /** A receiver gets one attempt per backoff after this many consecutive failures that count against no message. */
+    /** A receiver gets one attempt per backoff after this many different messages have failed in a row without counting. */
     public static final int RETRY_BUDGET = 16;
-
-    /** One failure may be a bad message. This many in a row suggest an outage. */
-    private static final int OUTAGE_FAILURES = 2;
-
-    /** So many times the limit of failures, in strikes, make a dead letter however unreliable the receivers are. */
-    private static final long STRIKE_FACTOR = 3;
-
-    /** Each strike of a message that then succeeds, as under a rate limit, raises that number by this much. */
-    private static final long MARGIN_FACTOR = 4;
-
-    private static final long MAX_MARGIN = 64;
 
     /** What follows from a failure. */
     public enum Verdict {
@@ -37,30 +25,31 @@ public final class FailurePolicy {
     }
 
     /** The failures between two successes. */
-    private static final class Streak {
-        /** A message without evidence against it was sent, so this may be an outage. */
-        boolean isInDoubt;
-
+    private static final class Run {
         /** One of its messages has succeeded since. */
         boolean wasOutage;
     }
 
     /** The history of one message. */
     public static final class Attempts {
-        private static final Streak NONE = new Streak();
+        private static final Run NONE = new Run();
 
-        private Streak streak = NONE;
+        /** The run of its last failure. */
+        private Run run = NONE;
+
         private long sequence;
 
-        /** The first failed attempt that no success has followed yet. */
-        private long failedSequence;
-        /** The successes before the receiver got to that attempt, which may have waited in its window. They are no evidence. */
+        /** The attempt with which its count began. */
+        private long firstSequence;
+
+        /** The successes before that attempt failed. It may have waited in a window while they happened. */
         private long earlierSuccesses;
 
         private int failures;
+
+        /** The failures that have counted, after the one with which the count began. */
         private int counted;
-        private int strikes;
-        private long successesAtStrike;
+
         private int backoffExponent;
         private long retryAt;
 
@@ -87,10 +76,7 @@ public final class FailurePolicy {
     public static final class Receiver {
         private boolean isWorking;
         private boolean hasFailed;
-        /** The number of its last success among those of all receivers; 0 for none. */
-        private long lastSuccess;
-
-        private long successesAtFailure;
+        private boolean hasSucceeded;
         private long succeededSequence;
 
         private int failures;
@@ -100,14 +86,19 @@ public final class FailurePolicy {
         /** A receiver that has not been sent anything. */
         public Receiver() {}
 
-        /** Its consecutive failures that count against no message. */
+        /** How many different messages have failed without counting since its last success. */
         public int failures() {
             return failures;
         }
 
         /** Whether it has ever accepted a message. */
         public boolean hasSucceeded() {
-            return lastSuccess > 0;
+            return hasSucceeded;
+        }
+
+        /** Whether its last attempt has succeeded, and it is still available. */
+        public boolean isWorking() {
+            return isWorking;
         }
 
         /** Whether it has ever failed. */
@@ -127,10 +118,9 @@ public final class FailurePolicy {
     }
 
     private final RandomGenerator random;
-    private final long memory;
     private long minBackoff;
     private long maxBackoff;
-    private Streak streak = new Streak();
+    private Run run = new Run();
     private long sequence;
 
     /** The highest sequence number of a successful attempt. */
@@ -138,26 +128,16 @@ public final class FailurePolicy {
 
     private long successes;
     private int workingReceivers;
-    /** Whether a message has recently succeeded after a failure. The outage may return: a rate limit is a series of short ones. */
-    private boolean mayRelapse;
 
-    private long recoveredAt;
-    private boolean isUnreliable;
-    private long unreliableUntil;
-    /** The further strikes that a dead letter needs. */
-    private long margin;
-
-    private long marginUntil;
-
-    /**
-     * The backoff doubles from its minimum to its maximum, with jitter.
-     *
-     * @param memory for how long receivers count as unreliable after the last sign of that
-     */
-    public FailurePolicy(long minBackoff, long maxBackoff, long memory, RandomGenerator random) {
+    /** The backoff doubles from its minimum to its maximum, with jitter. */
+    public FailurePolicy(long minBackoff, long maxBackoff, RandomGenerator random) {
         this.random = random;
-        this.memory = memory;
         setBackoff(minBackoff, maxBackoff);
+    }
+
+    /** For plug-ins of earlier releases; {@code memory} is ignored. */
+    public FailurePolicy(long minBackoff, long maxBackoff, long memory, RandomGenerator random) {
+        this(minBackoff, maxBackoff, random);
     }
 
     /** Changes the backoff of future failures. */
@@ -177,115 +157,63 @@ public final class FailurePolicy {
     /** A message is being sent. An attempt that the receiver never gets to needs no further call. */
     public void started(Attempts message, Receiver receiver, long now) {
         message.sequence = ++sequence;
-        streak.isInDoubt |= !isAccused(message);
         receiver.probes = receiver.isDown() ? receiver.probes + 1 : 0;
         pause(receiver, now);
     }
 
     /** The receiver has accepted a message. */
     public void succeeded(Attempts message, Receiver receiver, long now) {
-        // only a success ends these, or they could end during an outage
-        isUnreliable &= now - unreliableUntil < 0;
-        mayRelapse &= now - recoveredAt < memory;
-        if (isAccused(message) && message.strikes > 0) {
-            unreliable(now);
-            raiseMargin(message.strikes, now);
-        }
-        receiver.lastSuccess = ++successes;
+        successes++;
+        receiver.hasSucceeded = true;
         receiver.succeededSequence = Math.max(receiver.succeededSequence, message.sequence);
         succeededSequence = Math.max(succeededSequence, message.sequence);
         if (message.failures > 0) {
-            message.streak.wasOutage = true;
-            mayRelapse = true;
-            recoveredAt = now;
+            message.run.wasOutage = true;
         }
-        streak = new Streak();
+        run = new Run();
         receiver.failures = 0;
         setWorking(receiver, true);
     }
 
-    /** A receiver has failed on a good message in a way that was not reported as a failure. */
-    public void unreliable(long now) {
-        isUnreliable = true;
-        unreliableUntil = now + memory;
-    }
-
-    private void raiseMargin(int strikes, long now) {
-        long wanted = Math.min(MAX_MARGIN, MARGIN_FACTOR * strikes);
-        if (wanted >= margin(now)) {
-            margin = wanted;
-            marginUntil = now + memory;
-        }
-    }
-
-    private long margin(long now) {
-        return now - marginUntil < 0 ? margin : 0;
-    }
+    /** For plug-ins of earlier releases; it has no effect. */
+    public void unreliable(long now) {}
 
     /** Whether there is evidence against a message, or has been at one of its failures. */
     public boolean isAccused(Attempts message) {
         return message.isBlamed() || hasEvidenceAgainst(message);
     }
 
-    /** Whether another message has succeeded since this one last failed, and that failure is not explained by an outage. */
+    /** Whether a later message has succeeded since this one began to fail, and no outage explains its last failure. */
     public boolean hasEvidenceAgainst(Attempts message) {
-        return message.failures > 0 && isOvertaken(message) && !message.streak.wasOutage;
-    }
-
-    private boolean isOvertaken(Attempts message) {
-        return succeededSequence > message.failedSequence && successes > message.earlierSuccesses;
+        return message.failures > 0
+                && !message.run.wasOutage
+                && succeededSequence > message.firstSequence
+                && successes > message.earlierSuccesses;
     }
 
     /**
      * The receiver has tried this very message, and has failed.
      *
-     * @param maxFailures how many failures make a dead letter; 1 needs no evidence, and 2 does not wait for an outage to return
+     * @param maxFailures how many failures make a dead letter, including the first one; 1 needs no evidence
      */
     public Verdict failed(Attempts message, Receiver receiver, int maxFailures, long now) {
-        boolean isStrike = receiver.lastSuccess > message.successesAtStrike
-                && (receiver.failures < OUTAGE_FAILURES || isAccused(message));
-        if (isStrike) {
-            message.successesAtStrike = successes;
-            message.strikes++;
-        }
-        boolean hasEvidence = hasEvidenceAgainst(message);
-        boolean failsAlone = message.isBlamed() && !message.streak.wasOutage && !streak.isInDoubt;
-        boolean isBroken = receiver.hasFailed && !receiver.hasSucceeded();
-        boolean counts = maxFailures <= 1 || ((hasEvidence || failsAlone) && !isBroken && !receiver.isDown());
-        if (counts) {
-            // the first evidence also confirms the failure before it
-            message.counted += message.isBlamed() ? 1 : 2;
-        } else {
-            receiver.failures++;
-            setWorking(receiver, receiver.isWorking && receiver.failures < OUTAGE_FAILURES);
-            pause(receiver, now);
-        }
-        message.backoffExponent = isStrike || message.failures == 0 ? 0 : message.backoffExponent + 1;
-        message.retryAt = now + backoff(message.backoffExponent);
-        if (message.failures++ == 0 || (isOvertaken(message) && !(isBroken && hasEvidence))) {
+        boolean counts = maxFailures <= 1 || (hasEvidenceAgainst(message) && !receiver.isDown());
+        boolean isRepeated = message.run == run;
+        if (message.failures++ == 0 || message.run.wasOutage) {
             boolean wasSkipped = receiver.succeededSequence > message.sequence;
-            message.failedSequence = message.sequence;
-            message.earlierSuccesses = wasSkipped ? 0 : Math.max(receiver.lastSuccess, receiver.successesAtFailure);
+            message.counted = 0;
+            message.firstSequence = message.sequence;
+            message.earlierSuccesses = wasSkipped ? 0 : successes;
         }
-        message.streak = streak;
-        streak.isInDoubt |= !isAccused(message);
-        boolean isDeadLetter = maxFailures <= 1
-                || message.strikes >= STRIKE_FACTOR * maxFailures + margin(now)
-                || (counts
-                        && !isUnreliable
-                        && (maxFailures == 2 || !mayRelapse)
-                        && confirms(receiver, message, maxFailures));
+        message.counted += counts ? 1 : 0;
+        message.run = run;
+        message.backoffExponent = isRepeated ? message.backoffExponent + 1 : 0;
+        message.retryAt = now + backoff(message.backoffExponent);
         receiver.hasFailed = true;
-        receiver.successesAtFailure = successes;
-        return isDeadLetter ? Verdict.DEAD_LETTER : Verdict.RETRY;
-    }
-
-    /** If a message crashes each consumer, only new ones are left to confirm it. They may be broken, so they must outweigh all other failures. */
-    private static boolean confirms(Receiver receiver, Attempts message, int maxFailures) {
-        int surplus = message.counted - maxFailures;
-        return receiver.hasSucceeded()
-                ? surplus >= 0
-                : message.strikes > 0 && surplus >= message.failures - message.counted;
+        receiver.failures += counts || isRepeated ? 0 : 1;
+        setWorking(receiver, false);
+        pause(receiver, now);
+        return counts && message.counted >= maxFailures - 1 ? Verdict.DEAD_LETTER : Verdict.RETRY;
     }
 
     /** An attempt has ended, and the receiver may not have tried the message. Only a message that has failed before gets a backoff. */

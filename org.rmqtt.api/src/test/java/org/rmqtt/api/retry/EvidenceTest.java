@@ -10,7 +10,7 @@ import org.rmqtt.api.retry.FailurePolicy.Attempts;
 import org.rmqtt.api.retry.FailurePolicy.Verdict;
 
 class EvidenceTest {
-    private final FailurePolicy policy = new FailurePolicy(10, 1000, 60_000, new SplittableRandom(1));
+    private final FailurePolicy policy = new FailurePolicy(10, 1000, new SplittableRandom(1));
     private final FailurePolicy.Receiver receiver = new FailurePolicy.Receiver();
 
     private Attempts send(Attempts message) {
@@ -36,11 +36,10 @@ class EvidenceTest {
     @Test
     void anOutageThatReturnsMakesNoDeadLetterHoweverLongItLasts() {
         Attempts recovered = send(new Attempts());
-        fail(recovered);
-        policy.succeeded(send(recovered), receiver, 0);
         Attempts good = send(new Attempts());
+        fail(recovered);
         fail(good);
-        policy.succeeded(send(new Attempts()), receiver, 0);
+        policy.succeeded(send(recovered), receiver, 0);
 
         for (long now = 0; now < 600_000; now += 30_000) {
             policy.started(good, receiver, now);
@@ -48,7 +47,7 @@ class EvidenceTest {
         }
 
         policy.succeeded(send(new Attempts()), receiver, 600_000);
-        assertThat(policy.failed(send(good), receiver, 5, 600_000)).isEqualTo(Verdict.DEAD_LETTER);
+        assertThat(fail(send(good))).isEqualTo(Verdict.DEAD_LETTER);
     }
 
     @Test

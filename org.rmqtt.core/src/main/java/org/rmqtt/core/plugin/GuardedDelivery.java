@@ -42,4 +42,9 @@ public final class GuardedDelivery implements QueueConsumer.Delivery {
     public void end(QueueConsumer.Outcome outcome) {
         plugin.run(delivery -> delivery.end(outcome));
     }
+
+    @Override
+    public void returned() {
+        plugin.run(QueueConsumer.Delivery::returned);
+    }
 }

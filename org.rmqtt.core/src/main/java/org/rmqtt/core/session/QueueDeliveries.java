@@ -235,12 +235,18 @@ final class QueueDeliveries {
         }
     }
 
-    /** The connection has ended. */
+    /** The connection has ended. The oldest delivery ends first. */
     void close() {
         isClosed = true;
+        boolean hasSentDisconnect = outbound.session().leaving() != null;
         for (Inflight sent : inFlight()) {
             outbound.inflightMessages().remove(sent);
-            sent.ofQueue.end(Outcome.DISCONNECTED);
+            if (hasSentDisconnect) {
+                sent.ofQueue.delivery.returned();
+                sent.ofQueue.settle();
+            } else {
+                sent.ofQueue.end(Outcome.DISCONNECTED);
+            }
         }
         while (hasUnsent()) {
             unsent.remove().end(Outcome.UNSENT);

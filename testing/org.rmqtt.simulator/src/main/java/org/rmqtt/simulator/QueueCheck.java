@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.mqtt.UserProperty;
@@ -18,6 +19,18 @@ import org.rmqtt.simulator.world.SimClient;
 final class QueueCheck {
     /** A message may be at its worker for this much less than {@code ack_timeout}, since it was in flight before. */
     private static final long LATENCY_MILLIS = 300;
+
+    /** Under faults, and with workers that crash on other messages. */
+    private static final int MAX_DELIVERY_COUNT = 50;
+
+    /** The backoff allows so many within a {@code blocked_timeout}. */
+    private static final int UNCOUNTED_FAILURES = 10;
+
+    /** What the slowest worker needs for {@link QueueWorkload#publishMixed}, with the retries. */
+    private static final long WORK_MILLIS = 8000;
+
+    /** The same, if both bad messages wait for {@code blocked_timeout} and a backoff. */
+    private static final long BLOCKED_MILLIS = 25_000;
 
     private final QueueWorkload workload;
     private final Timeline timeline;
@@ -65,7 +78,7 @@ final class QueueCheck {
                 return Optional.of("refused: " + receipt.text + " was delivered although its publisher got 0x97");
             }
             int count = users.size() == 1 ? Integer.parseInt(users.get(0).value()) : 0;
-            if (count < 1) {
+            if (count < 1 || count > MAX_DELIVERY_COUNT) {
                 return Optional.of("count: " + receipt.text + " came with " + users);
             }
         }
@@ -84,6 +97,30 @@ final class QueueCheck {
                 ? Optional.empty()
                 : Optional.of("needless timeout: slow workers had %d timeouts and %d duplicates"
                         .formatted(timeouts, duplicates));
+    }
+
+    /** Bad messages that were retried too often, or have harmed the good ones among them. Only without faults. */
+    Optional<String> costOfBadMessages(long startMillis, long endMillis) {
+        Map<String, Long> deliveries = workload.receipts().stream()
+                .filter(receipt -> receipt.millis >= startMillis)
+                .collect(Collectors.groupingBy(receipt -> receipt.text, TreeMap::new, Collectors.counting()));
+        Map<String, Long> processed = processed();
+        // a worker that closes its connection instead also returns the other messages that it has
+        boolean canReject = workload.canAllReject();
+        long goodDeadline = startMillis + (isOrdered() ? BLOCKED_MILLIS : WORK_MILLIS);
+        for (Map.Entry<String, Long> each : deliveries.entrySet()) {
+            boolean isGood = !each.getKey().endsWith(QueueWorkload.POISON);
+            if (canReject && each.getValue() > (isGood ? 1 : workload.policy().maxDeliveries() + UNCOUNTED_FAILURES)) {
+                return Optional.of("retries: " + each.getKey() + " was delivered " + each.getValue() + " times");
+            }
+            if (canReject && isGood && processed.getOrDefault(each.getKey(), Scheduler.NEVER) > goodDeadline) {
+                return Optional.of("throughput: " + each.getKey() + " has waited for bad messages");
+            }
+        }
+        return endMillis - startMillis <= (canReject ? 1 : 2) * BLOCKED_MILLIS
+                ? Optional.empty()
+                : Optional.of(
+                        "throughput: two bad messages occupied the queue for " + (endMillis - startMillis) + " ms");
     }
 
     private boolean isOrdered() {

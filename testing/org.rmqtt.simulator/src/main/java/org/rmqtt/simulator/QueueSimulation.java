@@ -23,7 +23,6 @@ public final class QueueSimulation {
     private static final long RECOVERY_MILLIS = 600_000;
 
     private static final long POLL_MILLIS = 500;
-    private static final long WITNESS_MILLIS = 5000;
 
     private final Dice dice;
     private final SimCluster cluster;
@@ -38,9 +37,6 @@ public final class QueueSimulation {
 
     /** Whether {@link #drain} has seen all dead letters. */
     private boolean isListed;
-
-    /** When a queue that has not drained gets its next good message. */
-    private long witnessMillis;
 
     /** A run without the faults at some positions of its schedule. */
     public QueueSimulation(long seed, Set<FaultKind> kinds, Set<Integer> skipped) {
@@ -76,6 +72,7 @@ public final class QueueSimulation {
                     : Optional.of("not steady: a node is unhealthy without a fault"));
             workload.runSlowly();
             check.needlessTimeout().ifPresent(QueueSimulation::fail);
+            runWithBadMessages();
             injectFaults();
             Set<String> deadLetters = drain();
             if (isListed) {
@@ -99,6 +96,14 @@ public final class QueueSimulation {
 
     private static void fail(String problem) {
         throw new AssertionError(problem);
+    }
+
+    private void runWithBadMessages() {
+        drain();
+        long start = scheduler.millis();
+        workload.publishMixed();
+        drain();
+        check.costOfBadMessages(start, scheduler.millis()).ifPresent(QueueSimulation::fail);
     }
 
     private void injectFaults() {
@@ -133,7 +138,6 @@ public final class QueueSimulation {
     /** Runs until the queue is empty and every acknowledged message is accounted for; returns the dead letters. */
     private Set<String> drain() {
         Set<String> deadLetters = new TreeSet<>();
-        witnessMillis = scheduler.millis() + WITNESS_MILLIS;
         finish(() -> unfinished().or(() -> {
             deadLetters.clear();
             long listed = 0;
@@ -163,10 +167,6 @@ public final class QueueSimulation {
             return Optional.of("not ready: a node does not accept clients");
         }
         if (queues.dispatcher().isEmpty() || queues.sum("messages") > 0) {
-            if (scheduler.millis() >= witnessMillis) {
-                witnessMillis = scheduler.millis() + WITNESS_MILLIS;
-                workload.publishWitness();
-            }
             return Optional.of("stuck: the queue has no dispatcher, or does not drain: "
                     + queues.all().stream().map(Queues::queues).toList());
         }

@@ -240,11 +240,18 @@ final class QueueWorkload {
         }
     }
 
-    /** A good message under a new topic. Without one that succeeds, the last bad messages look like an outage. */
-    void publishWitness() {
+    /** Good messages behind and between bad ones, which fit in any queue. */
+    void publishMixed() {
         SimClient publisher = dice.pick(publishers);
-        published++;
-        publisher.publish("q/" + publisher.id() + "/w" + published, "m" + published, QoS.AT_LEAST_ONCE);
+        for (int i = 0; i < 18; i++) {
+            String text = "m" + ++published + (i % 10 == 0 ? POISON : "");
+            publisher.publish("q/" + publisher.id() + "/" + i % 3, text, QoS.AT_LEAST_ONCE);
+        }
+    }
+
+    /** Whether no worker closes its connection at a bad message. */
+    boolean canAllReject() {
+        return workers.stream().allMatch(worker -> worker.client.isMqtt5());
     }
 
     private void disturb() {

@@ -2,7 +2,7 @@ package org.rmqtt.bridge;
 
 /**
  * How many messages the next batch may have. The limit doubles as long as a batch would then take at most half of the timeout, and falls to a
- * quarter when a batch fails. After a rejection it halves, which finds the rejected message by bisection.
+ * quarter when a batch fails. A rejected batch is bisected until one message remains, and the limit then continues at half of its size.
  */
 final class BatchLimit {
     private static final int INITIAL = 16;
@@ -21,13 +21,12 @@ final class BatchLimit {
     }
 
     int get() {
-        return limit;
+        return suspects > 0 ? Math.min(limit, (suspects + 1) / 2) : limit;
     }
 
     void succeeded(int count, long nanos) {
-        suspects = Math.max(0, suspects - count);
         if (suspects > 0) {
-            limit = (suspects + 1) / 2;
+            suspects = Math.max(0, suspects - count);
         } else if (count >= limit) {
             long affordable = count * targetNanos / Math.max(1, nanos);
             limit = (int) Math.max(limit, Math.min(affordable, Math.min(max, 2L * limit)));
@@ -35,8 +34,10 @@ final class BatchLimit {
     }
 
     void rejected(int count) {
+        if (suspects == 0 && count > 1) {
+            limit = (count + 1) / 2;
+        }
         suspects = count == 1 ? 0 : count;
-        limit = Math.max(1, count / 2);
     }
 
     /** The batch has timed out, or the connection was lost. */

@@ -109,7 +109,7 @@ public abstract class BatchLink<T> implements Link {
     private void rejected(Parcel first, RejectedException rejection) throws UnavailableException {
         Outlet outlet = first.load.outlet();
         String reason = Words.of(rejection);
-        if (rejection.mayBeOutage() && !outlet.persists(first, reason)) {
+        if (rejection.mayBeOutage() && !outlet.persists(parcels, reason)) {
             throw new UnavailableException(reason);
         }
         if (!first.isAlone) {

@@ -434,6 +434,11 @@ final class Bridge implements BridgeControl {
     }
 
     @Override
+    public boolean skip() {
+        return deadLetters != null && outlet.requestSkip();
+    }
+
+    @Override
     public CompletionStage<Long> dropQueue() {
         return feed == null ? CompletableFuture.completedFuture(0L) : feed.clear();
     }

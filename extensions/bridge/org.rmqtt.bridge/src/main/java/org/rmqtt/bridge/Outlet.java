@@ -41,6 +41,7 @@ final class Outlet {
 
     private final TransientErrors transientErrors = new TransientErrors();
     private final SlowStart slowStart;
+    private final BlockingParcel blocking = new BlockingParcel();
 
     /** The parcels that have a response, on their way to the thread of the bridge. */
     private final Queue<Parcel> outcomes = new ConcurrentLinkedQueue<>();
@@ -91,7 +92,7 @@ final class Outlet {
         site.wake();
     }
 
-    /** Forgets what is settled; returns whether the feed has withdrawn messages that were being sent. */
+    /** Forgets what is settled; returns whether messages that were being sent are withdrawn or skipped. */
     boolean sweep() {
         offered.removeIf(Feed.Batch::isWithdrawn);
         loads.removeIf(load -> load.open() == 0);
@@ -99,7 +100,29 @@ final class Outlet {
         if (hasWithdrawn) {
             suspects.forEach(Suspects::removeWithdrawn);
         }
-        return hasWithdrawn;
+        boolean hasSkipped = blocking.skipped().map(this::skip).orElse(false);
+        blocking.update(this::parcels);
+        return hasWithdrawn || hasSkipped;
+    }
+
+    /** Has the oldest failed message moved to the dead letters; returns false if there is none. Any thread. */
+    boolean requestSkip() {
+        boolean isRequested = blocking.requestSkip();
+        site.wake();
+        return isRequested;
+    }
+
+    /** Returns whether the link expects to be given the message again. One that is in flight is skipped when it fails. */
+    private boolean skip(Parcel parcel) {
+        readOutcomes(clock.getAsLong());
+        Stage stage = parcel.stage;
+        if (parcel.load.isWithdrawn() || (stage != Stage.UNSENT && stage != Stage.HELD)) {
+            return false;
+        }
+        suspects.get(parcel.route()).remove(parcel);
+        parcel.failure = "skipped by an operator" + (parcel.rejection == null ? "" : ": " + parcel.rejection);
+        deadLetter(parcel, stage, parcel.failure);
+        return stage == Stage.UNSENT && parcel.note() != null;
     }
 
     /** Whether no response is awaited and nothing is to be sent. Suspects may still wait. */
@@ -286,13 +309,14 @@ final class Outlet {
     // ---- evidence
 
     /** Records an ambiguous error, and returns whether it has lasted long enough to suspect a message. */
-    boolean persists(Parcel parcel, String error) {
-        return transientErrors.persists(error, parcel.attempts);
+    boolean persists(List<Parcel> batch, String error) {
+        return transientErrors.persists(error, batch.get(0).attempts, batch.size());
     }
 
     /** The link has failed. Returns whether that makes a message a suspect, whose backoff then replaces that of the link. */
     boolean linkFailed(Link link, Throwable cause) {
         readOutcomes(clock.getAsLong());
+        parcels().filter(parcel -> parcel.stage == Stage.IN_FLIGHT).forEach(blocking::failed);
         if (link.isolatesFailures() || UnavailableException.isCauseOf(cause)) {
             return false;
         }
@@ -305,7 +329,7 @@ final class Outlet {
         }
         // the text of a connection error varies
         String kind = clock.getAsLong() - sentNanos >= site.timeout().toNanos() / 2 ? "timeout" : "disconnect";
-        if (inFlight.size() != 1 || !persists(inFlight.get(0), kind)) {
+        if (inFlight.size() != 1 || !persists(inFlight, kind)) {
             return false;
         }
         rejected(inFlight.get(0), Words.of(cause), true);
@@ -332,6 +356,7 @@ final class Outlet {
                 continue;
             }
             transientErrors.rejected();
+            blocking.failed(parcel);
             if (!parcel.load.isWithdrawn() && entry.failed(parcel, now) == Verdict.DEAD_LETTER) {
                 if (parcel.isAmbiguous) {
                     transientErrors.suspectConfirmed();
@@ -360,7 +385,7 @@ final class Outlet {
         boolean hasAny = false;
         for (Suspects entry : suspects) {
             entry.decide(now, supportsTrial);
-            hasAny |= !entry.isEmpty();
+            hasAny |= !entry.isEmpty() || entry.size() > 0;
         }
         hasSuspects = hasAny;
         if (hasAny) {

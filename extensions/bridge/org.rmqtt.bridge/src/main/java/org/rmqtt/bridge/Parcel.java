@@ -36,7 +36,7 @@ public final class Parcel {
     /** The message as it was published. */
     final Message published;
 
-    /** Why the expressions have failed; null if they have not. */
+    /** Why it must not be sent: its expressions have failed, or it was skipped. Otherwise null. */
     String failure;
 
     private Message message;
@@ -54,6 +54,9 @@ public final class Parcel {
     volatile boolean isAmbiguous;
 
     FailurePolicy.Attempts attempts = new FailurePolicy.Attempts();
+
+    /** Whether it was rejected, or was in flight when the link failed. */
+    boolean hasFailed;
 
     /** How often a pipelined link has failed while it was in flight. */
     int linkFailures;

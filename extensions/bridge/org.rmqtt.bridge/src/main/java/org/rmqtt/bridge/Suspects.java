@@ -1,6 +1,5 @@
 package org.rmqtt.bridge;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.retry.FailurePolicy;
@@ -20,14 +20,11 @@ import org.rmqtt.bridge.Parcel.Stage;
  */
 final class Suspects {
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_REJECTIONS = 2;
+    private static final int MAX_AMBIGUOUS_FAILURES = 5;
 
-    /** Enough that a server which fails at random is very unlikely to single out a good message. */
-    private static final int MAX_AMBIGUOUS_FAILURES = 16;
-
-    /** Bad messages often come in runs, so this many consecutive rejections cause no backoff. */
-    private static final int REJECTION_BUDGET = 100;
+    /** Bad messages often come in runs, so this many rejected messages in a row cause no backoff. */
+    private static final int REJECTION_BUDGET = 50;
 
     private static final Comparator<Parcel> IN_ORDER =
             Comparator.<Parcel>comparingLong(parcel -> parcel.position).thenComparing(parcel -> parcel.load.isQueued());
@@ -39,8 +36,11 @@ final class Suspects {
     private final NavigableSet<Parcel> rejected = new TreeSet<>(IN_ORDER);
     private final NavigableSet<Parcel> untried = new TreeSet<>(IN_ORDER);
 
-    /** The suspects that are retried next, because there is new evidence against them. */
-    private final Deque<Parcel> accused = new ArrayDeque<>();
+    /** The messages that others have overtaken, until their backoff ends. Nothing waits for them. */
+    private final List<Parcel> overtaken = new ArrayList<>();
+
+    /** Whether the link tries later messages without writing them, so that none is ever overtaken. */
+    private boolean supportsTrial;
 
     /** The attempt whose outcome is awaited. */
     private @Nullable Parcel probe;
@@ -72,20 +72,21 @@ final class Suspects {
     Suspects(long evidenceLifetimeNanos, Deque<Parcel> unsent, RandomGenerator random) {
         this.evidenceLifetimeNanos = evidenceLifetimeNanos;
         this.unsent = unsent;
-        this.policy = new FailurePolicy(MIN_BACKOFF_NANOS, MIN_BACKOFF_NANOS, MEMORY_NANOS, random);
+        this.policy = new FailurePolicy(MIN_BACKOFF_NANOS, MIN_BACKOFF_NANOS, random);
     }
 
     void setMaxBackoff(long nanos) {
         policy.setBackoff(Math.min(MIN_BACKOFF_NANOS, nanos), nanos);
     }
 
+    /** Whether the messages of the entry are sent without waiting. */
     boolean isEmpty() {
         return probe == null && rejected.isEmpty() && untried.isEmpty();
     }
 
     /** How many messages of the window wait here. */
     int size() {
-        return rejected.size() + untried.size() - (hasSample() ? 1 : 0);
+        return overtaken.size() + rejected.size() + untried.size() - (hasSample() ? 1 : 0);
     }
 
     private boolean hasSample() {
@@ -94,7 +95,7 @@ final class Suspects {
 
     /** Whether no message is in flight, and the next probe waits for a backoff. */
     boolean isExhausted() {
-        return probe == null && !hasNextProbe();
+        return probe == null && overtaken.isEmpty() && !hasNextProbe();
     }
 
     boolean hasNextProbe() {
@@ -189,7 +190,8 @@ final class Suspects {
         }
         if (verdict == Verdict.RETRY && parcel.load.isQueued()) {
             reason = parcel.rejection;
-            rejected.add(parcel);
+            boolean isOvertaken = !supportsTrial && parcel.attempts.isBlamed() && !server.isDown();
+            (isOvertaken ? overtaken : rejected).add(parcel);
         }
         return verdict;
     }
@@ -204,19 +206,15 @@ final class Suspects {
     // ---- probes
 
     /** Sends the next probe, or lets all messages go on. */
-    void decide(long now, boolean supportsTrial) {
+    void decide(long now, boolean linkSupportsTrial) {
+        supportsTrial = linkSupportsTrial;
         if (probe != null && (probe.stage == Stage.SETTLED || probe.stage == Stage.STORING)) {
             probe = null;
         }
         if (hasNewEvidence && !isEmpty()) {
-            accused.clear();
-            rejected.stream()
-                    .filter(parcel -> policy.hasEvidenceAgainst(parcel.attempts))
-                    .forEach(accused::add);
-            if (accused.stream().noneMatch(parcel -> parcel.isAmbiguous)) {
-                release();
-            }
+            release();
         }
+        retryOvertaken(now);
         hasNewEvidence = false;
         if (probe != null || isEmpty()) {
             return;
@@ -238,10 +236,21 @@ final class Suspects {
         }
     }
 
+    private void retryOvertaken(long now) {
+        Predicate<Parcel> isDue = parcel -> now - parcel.attempts.retryAt() >= 0;
+        for (Parcel parcel : overtaken) {
+            if (isDue.test(parcel) && parcel.load.move(parcel, Stage.HELD, Stage.UNSENT)) {
+                parcel.isAlone = true;
+                unsent.addFirst(parcel);
+            }
+        }
+        overtaken.removeIf(isDue);
+    }
+
     private @Nullable Parcel nextProbe(long now) {
         Parcel first = rejected.first();
-        if (!accused.isEmpty()) {
-            return accused.remove();
+        if (policy.hasEvidenceAgainst(first.attempts) && !server.isDown()) {
+            return first;
         }
         if (hasNextProbe()) {
             return isRejecting ? untried.first() : first;
@@ -290,7 +299,6 @@ final class Suspects {
         unsent.addAll(next);
         rejected.clear();
         untried.clear();
-        accused.clear();
     }
 
     /** The link is closed. A sample that was in flight is sent again, like any other probe. */
@@ -306,11 +314,18 @@ final class Suspects {
         return probe != null && !probe.load.isQueued() && probe.stage == Stage.IN_FLIGHT ? List.of(probe) : List.of();
     }
 
+    /** Forgets a message that an operator has skipped. */
+    void remove(Parcel parcel) {
+        rejected.remove(parcel);
+        untried.remove(parcel);
+        overtaken.remove(parcel);
+    }
+
     /** Forgets the messages that the feed has withdrawn, and a sample. */
     void removeWithdrawn() {
         rejected.removeIf(Suspects::isGone);
         untried.removeIf(Suspects::isGone);
-        accused.removeIf(Suspects::isGone);
+        overtaken.removeIf(Suspects::isGone);
         probe = probe == null || isGone(probe) ? null : probe;
     }
 

@@ -22,9 +22,6 @@ final class TransientErrors {
     /** Even then, one of this many gets retries, in case a bad message uses up a rate limit. Odd, because probes alternate. */
     private static final int FAILURES_PER_CHECK = 63;
 
-    /** This attempt is always repeated, because a server that fails periodically may hit the same message in each round. */
-    private static final int CONFIRMING_ATTEMPT = 12;
-
     private int maxRetries = MIN_RETRIES;
     private int retries;
     private String persistentError = "";
@@ -33,23 +30,23 @@ final class TransientErrors {
     private int acceptedSincePassing;
     private int consecutiveFailures;
 
-    /** Records an error of a message. Returns whether it has outlasted its retries, now or before. */
-    boolean persists(String error, Attempts message) {
+    /** Records an error of {@code count} messages, given the first one. Returns whether it has outlasted its retries, now or before. */
+    boolean persists(String error, Attempts message, int count) {
         lastError = error;
-        int minRetries = message.isBlamed() && message.failures() == CONFIRMING_ATTEMPT ? 1 : 0;
-        if (++retries <= (mayPass(error, message) ? maxRetries : minRetries)) {
+        if (mayPass(error, message, count) && ++retries <= maxRetries) {
             return false;
         }
         persistentError = error;
         retries = 0;
-        consecutiveFailures++;
+        consecutiveFailures += count == 1 ? 1 : 0;
         return true;
     }
 
-    private boolean mayPass(String error, Attempts message) {
+    private boolean mayPass(String error, Attempts message, int count) {
         return !error.equals(persistentError)
                 || (consecutiveFailures + 1) % FAILURES_PER_CHECK == 0
                 || (error.equals(passingError)
+                        && count == 1
                         && (consecutiveFailures < MAX_PASSING_FAILURES || message.isBlamed())
                         && message.failures() % ATTEMPTS_PER_CHECK == 0);
     }
@@ -71,6 +68,7 @@ final class TransientErrors {
             persistentError = "";
             maxRetries = Math.min(MAX_RETRIES, 2 * maxRetries);
         }
+        persistentError = retries > 0 ? "" : persistentError;
         retries = 0;
         consecutiveFailures = 0;
     }

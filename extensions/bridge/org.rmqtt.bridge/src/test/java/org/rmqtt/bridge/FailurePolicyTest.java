@@ -222,6 +222,49 @@ class FailurePolicyTest {
         assertThat(bridge.attempts).isLessThan(50 * 20);
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"REJECTION", "SERVER_ERROR"})
+    void anEndpointKeepsUpWithOnePercentOfBadMessages(Failure failure) {
+        ModelBridge bridge = new ModelBridge(Kind.REQUESTS, 4096);
+        bridge.messageFailure = failure;
+        bridge.nanosPerRequest = 30 * MILLI;
+        bridge.publish(
+                "a",
+                IntStream.range(0, 4000)
+                        .mapToObj(i -> i % 100 == 7 ? "bad" : "m")
+                        .toList());
+
+        bridge.run(40 * SECOND);
+
+        assertThat(bridge.written.size()).isEqualTo(3960);
+        assertThat(bridge.deadLetters()).hasSize(40);
+        assertThat(bridge.attempts).isLessThan(40 * 18);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOperatorSkipsOneBlockingMessage(Kind kind) {
+        for (Failure failure : Failure.values()) {
+            ModelBridge bridge = new ModelBridge(kind, 50);
+            bridge.messageFailure = failure;
+            bridge.publish("a", List.of("bad0", "bad1"));
+            assertThat(bridge.outlet.requestSkip()).as("nothing has failed").isFalse();
+            bridge.run(200 * SECOND);
+
+            for (int skipped = 1; skipped <= 2; skipped++) {
+                assertThat(bridge.outlet.requestSkip()).isTrue();
+                bridge.run(60 * SECOND);
+                assertThat(bridge.deadLetters()).as("%s", failure).isEqualTo(numbered("bad", skipped));
+            }
+
+            assertThat(bridge.outlet.requestSkip()).isFalse();
+            assertThat(bridge.outlet.trouble()).isEmpty();
+            bridge.publish("a", List.of("next"));
+            bridge.run(SECOND);
+            assertThat(bridge.written).containsExactly("next");
+        }
+    }
+
     @Test
     void aRetriedLetterGoesOnlyToTheEntryThatRejectedIt() {
         ModelBridge bridge = new ModelBridge(Kind.TRANSACTIONS, 50);

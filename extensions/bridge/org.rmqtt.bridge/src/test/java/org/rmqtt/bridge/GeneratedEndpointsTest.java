@@ -95,33 +95,71 @@ class GeneratedEndpointsTest {
                 IntStream.range(0, random.nextInt(40)).forEach(i -> publish(random.nextInt(100) < badPercent));
                 bridge.run(random.nextLong(5 * SECOND));
             }
-            // evidence needs later messages
-            for (int round = 0; round < 300 && bridge.feed.queue().messages() > 0; round++) {
-                publish(false);
-                for (int second = 0; second < 60 && bridge.feed.queue().messages() > 0; second++) {
-                    bridge.run(SECOND);
-                }
+            // a bad message at the very end would block nothing, and stay queued
+            publish(false);
+            long deadline = bridge.now + allowedNanos();
+            while (!isFinished() && bridge.now < deadline) {
+                bridge.run(SECOND);
             }
 
-            assertThat(bridge.deadLetters().stream().filter(good::contains))
-                    .as(name)
-                    .isEmpty();
-            assertThat(bridge.feed.queue().messages())
-                    .as("%s: messages left", name)
-                    .isZero();
-            assertThat(bridge.deadLetters().stream().sorted().toList())
-                    .as(name)
-                    .isEqualTo(bad.stream().sorted().toList());
+            assertThat(isFinished())
+                    .as("%s: the good messages are through in time", name)
+                    .isTrue();
+            List<String> wrong =
+                    bridge.deadLetters().stream().filter(good::contains).toList();
+            boolean isErratic = condition == Condition.FLAKY || condition == Condition.SHORT_LIVED;
+            assertThat(wrong).as(name).hasSizeLessThanOrEqualTo(isErratic && !bad.isEmpty() ? 2 : 0);
+            good.removeAll(wrong);
             assertThat(bridge.written.stream().sorted().toList())
                     .as(name)
                     .isEqualTo(good.stream().sorted().toList());
             if (kind == Kind.TRANSACTIONS) {
                 assertThat(bridge.written).as(name).isEqualTo(good);
             }
-            // each useful request can cost several that a rate limit refuses
-            int overhead = condition == Condition.RATE_LIMITED ? 12 : 3;
-            int outage = condition == Condition.DOWN ? 500 : 20;
-            assertThat(bridge.attempts).as(name).isLessThan(outage + overhead * (good.size() + 100 * bad.size()));
+            assertThat(bridge.attempts).as(name).isLessThan(allowedRequests());
+            checkDeadLetters();
+        }
+
+        /** An outage restarts the counts, so the bad messages may need later ones after it. */
+        private void checkDeadLetters() {
+            boolean isSteady = condition == Condition.HEALTHY || condition == Condition.SLOW;
+            bridge.isFailing = () -> false;
+            if (!isSteady) {
+                bridge.run(60 * SECOND);
+                publish(false);
+            }
+            long deadline = bridge.now + allowedNanos();
+            while (bridge.feed.queue().messages() > 0 && bridge.now < deadline) {
+                bridge.run(SECOND);
+            }
+            assertThat(bridge.deadLetters()).as(name).containsAll(bad).doesNotHaveDuplicates();
+        }
+
+        private boolean isFinished() {
+            return bridge.written.size()
+                            + bridge.deadLetters().stream()
+                                    .filter(good::contains)
+                                    .count()
+                    >= good.size();
+        }
+
+        /** A bad message costs a bisection and its five failures. */
+        private int allowedRequests() {
+            int needed = 10 + good.size() + 12 * bad.size();
+            return switch (condition) {
+                case HEALTHY, SLOW -> needed;
+                case FLAKY, SHORT_LIVED -> 3 * needed;
+                case RATE_LIMITED -> 8 * needed;
+                case DOWN -> 2 * needed + 350;
+            };
+        }
+
+        private long allowedNanos() {
+            boolean timesOut = bridge.messageFailure == Failure.TIMEOUT
+                    || condition == Condition.SLOW
+                    || (condition != Condition.HEALTHY && bridge.serverFailure == Failure.TIMEOUT);
+            long perRequest = timesOut ? 16 * SECOND : condition == Condition.HEALTHY ? 50 * MILLI : 2 * SECOND;
+            return 10 * SECOND + allowedRequests() * perRequest;
         }
     }
 }

@@ -80,6 +80,7 @@ final class ModelBridge {
     CompletableFuture<Void> storeConfirmation = CompletableFuture.completedFuture(null);
 
     long nanosPerMessage = 1000;
+    long nanosPerRequest;
     int attempts;
     long now;
 
@@ -177,7 +178,7 @@ final class ModelBridge {
 
     private void serve(List<Message> batch, boolean isStored) throws IOException {
         attempts++;
-        long nanos = nanosPerMessage * batch.size();
+        long nanos = nanosPerRequest + nanosPerMessage * batch.size();
         now += Math.min(nanos, TIMEOUT);
         if (nanos > TIMEOUT) {
             throw new IOException("no response");

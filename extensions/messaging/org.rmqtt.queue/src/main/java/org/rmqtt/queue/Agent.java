@@ -216,7 +216,13 @@ final class Agent implements Handover.Listener {
             // first, or the message would be sent to it again
             remove(handover.member.consumer);
         }
-        handover.link.end(handover.id, outcome);
+        if (handover.isReturned) {
+            handover.link.disconnected(handover.id, Frame.RETURNED);
+        } else if (outcome == Outcome.DISCONNECTED && handover.member.isShared && !wasActive) {
+            handover.link.disconnected(handover.id, Frame.EXPELLED);
+        } else {
+            handover.link.end(handover.id, outcome);
+        }
     }
 
     /** Reports the deliveries that have timed out or ended. */

@@ -123,12 +123,18 @@ final class AgentLinks {
             }
             case LEAVE -> dispatcher.leave(requireNonNull(peer.workers.remove(entry.id())));
             case TIMEOUT -> dispatcher.timedOut(requireNonNull(peer.assignments.get(entry.id())), progressOf(entry));
-            case END ->
-                dispatcher.ended(
-                        requireNonNull(peer.assignments.remove(entry.id())),
-                        entry.second() == 1 ? Outcome.FORBIDDEN : Frame.OUTCOMES.get(entry.first()));
+            case END -> end(requireNonNull(peer.assignments.remove(entry.id())), entry);
             case CLEAR -> peer.isClear = true;
             case DELIVER -> throw new IllegalArgumentException("an agent does not deliver");
+        }
+    }
+
+    private void end(Assignment assignment, Frame.Entry entry) {
+        switch (entry.second()) {
+            case Frame.FORBIDDEN -> dispatcher.ended(assignment, Outcome.FORBIDDEN);
+            case Frame.RETURNED -> dispatcher.returned(assignment);
+            case Frame.EXPELLED -> dispatcher.expelled(assignment);
+            default -> dispatcher.ended(assignment, Frame.OUTCOMES.get(entry.first()));
         }
     }
 
@@ -149,7 +155,7 @@ final class AgentLinks {
 
     private void send(Assignment assignment) {
         Link link = assignment.worker.link;
-        long id = ++lastDelivery;
+        long id = ++lastDelivery | ((long) assignment.doublings << Frame.DOUBLINGS_SHIFT);
         requireNonNull(peers.get(link.node())).assignments.put(id, assignment);
         link.deliver(id, assignment.worker.id, assignment.job.deliveries, assignment.job.message);
     }

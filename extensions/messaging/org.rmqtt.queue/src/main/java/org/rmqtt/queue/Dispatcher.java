@@ -1,8 +1,11 @@
 package org.rmqtt.queue;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -10,6 +13,7 @@ import java.util.random.RandomGenerator;
 import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.retry.FailurePolicy;
+import org.rmqtt.queue.Job.Failure;
 
 /**
  * Assigns the messages of a queue to consumers in turn, and reports to the {@link FailurePolicy} those failures that a message may have caused.
@@ -21,7 +25,10 @@ final class Dispatcher {
 
     private static final int MAX_LOOKAHEAD = 4096;
     private static final long MAX_BACKOFF_TICKS = 30 * Ticks.PER_SECOND;
-    private static final long MEMORY_TICKS = 60 * Ticks.PER_SECOND;
+    private static final int MAX_TIMEOUT_DOUBLINGS = 4;
+
+    /** A DISCONNECT is the only way in which many MQTT 3 workers can reject a message, so further ones at the same message are failures. */
+    private static final int FREE_RETURNS = 2;
 
     /** A consumer that could not receive a message is tried again after this time, since rules change. */
     private static final long EXCLUSION_TICKS = 30 * Ticks.PER_SECOND;
@@ -33,7 +40,7 @@ final class Dispatcher {
     private final Jobs jobs;
     private final FailurePolicy policy;
     private final JobSelector selector;
-    private final BlockedKeys blockedKeys;
+    private final BlockedTimer blockedTimer;
     private final Set<Worker> workers = new LinkedHashSet<>();
 
     /** The consumers with room, in turn. Some may have lost it since. */
@@ -41,6 +48,7 @@ final class Dispatcher {
 
     private long windows;
     private int inFlight;
+    private boolean areRetriesFailing;
 
     /** Further leases while only probes are sent, so that these reach past a series of bad messages. */
     private int lookahead;
@@ -57,11 +65,18 @@ final class Dispatcher {
     static final class Assignment {
         final Job job;
         final Worker worker;
+
+        /** How often {@code ack_timeout} is doubled for it. */
+        final int doublings;
+
+        private final boolean isRetry;
         private boolean hasTimedOut;
 
         private Assignment(Job job, Worker worker) {
             this.job = job;
             this.worker = worker;
+            this.doublings = Math.min(MAX_TIMEOUT_DOUBLINGS, job.timeouts);
+            this.isRetry = job.isRetry();
         }
     }
 
@@ -78,9 +93,11 @@ final class Dispatcher {
         this.deadLetters = deadLetters;
         this.jobs = new Jobs(definition, ticks);
         long retryDelay = Ticks.of(definition.retryDelay());
-        this.policy = new FailurePolicy(retryDelay, Math.max(retryDelay, MAX_BACKOFF_TICKS), MEMORY_TICKS, random);
-        this.selector = new JobSelector(jobs, workers, policy, ticks, Ticks.of(definition.ackTimeout()));
-        this.blockedKeys = new BlockedKeys(definition, jobs, ticks);
+        long blockedTimeout = Math.max(Ticks.PER_SECOND, Ticks.of(definition.blockedTimeout()));
+        long maxBackoff = Math.max(retryDelay, Math.min(MAX_BACKOFF_TICKS, blockedTimeout));
+        this.policy = new FailurePolicy(retryDelay, maxBackoff, random);
+        this.selector = new JobSelector(jobs, workers, policy, ticks, definition);
+        this.blockedTimer = new BlockedTimer(definition, ticks);
     }
 
     void add(WorkQueue.Lease lease) {
@@ -140,7 +157,7 @@ final class Dispatcher {
         while (!available.isEmpty() && jobs.hasDue()) {
             Worker worker = available.iterator().next();
             available.remove(worker);
-            Job job = worker.hasRoom(ticks.now()) ? selector.next(worker) : null;
+            Job job = worker.hasRoom(ticks.now()) ? selector.next(worker, areRetriesFailing) : null;
             if (job == null) {
                 skipped.add(worker);
                 continue;
@@ -159,11 +176,11 @@ final class Dispatcher {
         jobs.take(job);
         job.state = Job.State.IN_FLIGHT;
         job.deliveries++;
-        worker.hadFresh = job.deliveries == 1 && worker.isProbed();
+        worker.hadFresh = !job.isRetry() && worker.isProbed();
         worker.occupied++;
         worker.active++;
         worker.activeBytes += job.bytes();
-        worker.hasSuspect = job.isSuspect();
+        worker.activeRetries += job.isRetry() ? 1 : 0;
         inFlight++;
         if (worker.health.isDown()) {
             lookahead = Math.min(MAX_LOOKAHEAD, Math.max(WINDOW_STEP, 4 * lookahead));
@@ -174,53 +191,60 @@ final class Dispatcher {
         return new Assignment(job, worker);
     }
 
-    private void release(Assignment assignment) {
+    /** Returns false if an operator has skipped the job meanwhile. */
+    private boolean release(Assignment assignment) {
         Worker worker = assignment.worker;
         worker.active--;
         worker.activeBytes -= assignment.job.bytes();
-        worker.hasSuspect = false;
+        worker.activeRetries -= assignment.isRetry ? 1 : 0;
         inFlight--;
+        return assignment.job.state == Job.State.IN_FLIGHT;
     }
 
     /** The consumer has not acknowledged in time, or has been too busy to be sent the message. */
     void timedOut(Assignment assignment, Progress progress) {
-        Job job = assignment.job;
         Worker worker = assignment.worker;
-        release(assignment);
         assignment.hasTimedOut = true;
-        // an earlier delivery of the same message is no excuse, nor do bad messages excuse each other
-        FailurePolicy.Attempts ahead = worker.lastIgnored;
-        boolean hasNoExcuse =
-                ahead == job.attempts || (ahead != null && policy.isAccused(ahead) && policy.isAccused(job.attempts));
-        boolean wasTried = progress == Progress.TRIED || (progress == Progress.SENT && hasNoExcuse);
-        worker.lastIgnored = wasTried ? job.attempts : null;
-        if (progress == Progress.UNSENT || job.isProcessed) {
-            job.deliveries--;
-            putBack(job);
-        } else if (!wasTried) {
-            policy.inconclusive(job.attempts, ticks.now());
-            retryAfterTimeout(job);
-        } else if (survivesFailure(job, worker, "not acknowledged within ack_timeout")) {
-            retryAfterTimeout(job);
+        if (release(assignment)) {
+            settleTimeout(assignment.job, worker, progress);
         }
         worker.isUnresponsive = true;
         policy.unavailable(worker.health);
         offer(worker);
     }
 
-    /** The timeout is part of the backoff. */
-    private void retryAfterTimeout(Job job) {
-        jobs.retry(job, Math.max(ticks.now(), job.attempts.retryAt() - Ticks.of(definition.ackTimeout())));
+    private void settleTimeout(Job job, Worker worker, Progress progress) {
+        if (progress == Progress.UNSENT || job.isProcessed) {
+            job.deliveries--;
+            putBack(job);
+        } else if (job.timeouts++ == 0 && progress == Progress.SENT) {
+            putBack(job);
+        } else {
+            failed(job, worker, Failure.TIMEOUT);
+        }
     }
 
     /** The link to the consumer's node is lost, which says nothing about the message. */
     void lost(Assignment assignment) {
-        if (!assignment.hasTimedOut) {
-            release(assignment);
+        if (!assignment.hasTimedOut && release(assignment)) {
             putBack(assignment.job);
         }
     }
 
+    /** The consumer has sent DISCONNECT without answering. */
+    void returned(Assignment assignment) {
+        Worker worker = assignment.worker;
+        worker.hasEndedOldest = worker.hasEndedOldest || ++assignment.job.returns <= FREE_RETURNS;
+        ended(assignment, Outcome.DISCONNECTED);
+    }
+
+    /** A {@code $share} consumer was disconnected because the delivery had timed out. */
+    void expelled(Assignment assignment) {
+        assignment.job.timeouts++;
+        ended(assignment, Outcome.DISCONNECTED);
+    }
+
+    /** When a connection ends, its oldest delivery must be reported first. */
     void ended(Assignment assignment, Outcome outcome) {
         Job job = assignment.job;
         Worker worker = assignment.worker;
@@ -230,24 +254,21 @@ final class Dispatcher {
         } else if (outcome == Outcome.REJECTED) {
             worker.answered();
         }
-        if (!assignment.hasTimedOut) {
-            release(assignment);
+        if (!assignment.hasTimedOut && release(assignment)) {
             settle(job, worker, job.isProcessed ? Outcome.ACKNOWLEDGED : outcome);
         } else if (job.isProcessed && job.state == Job.State.WAITING) {
             acknowledge(job);
         }
+        worker.hasEndedOldest |= outcome == Outcome.DISCONNECTED;
         offer(worker);
     }
 
     private void succeeded(Job job, Worker worker) {
         job.isProcessed = true;
         worker.answered();
-        if (job.hasEndedNewConnection) {
-            policy.unreliable(ticks.now());
-        }
         lookahead = 0;
-        blockedKeys.reset();
-
+        areRetriesFailing = false;
+        blockedTimer.reset();
         policy.succeeded(job.attempts, worker.health, ticks.now());
         if (worker.hasLeft) {
             policy.unavailable(worker.health);
@@ -273,27 +294,16 @@ final class Dispatcher {
             // no other member may get it [MQTT5-4.8.2-6], but a consumer that rejects everything is slowed down
             policy.failed(job.attempts, worker.health, Integer.MAX_VALUE, ticks.now());
             giveUp(job, "rejected by a $share consumer");
-        } else if (survivesFailure(job, worker, "rejected by the consumer")) {
-            jobs.retry(job, job.attempts.retryAt());
+        } else {
+            failed(job, worker, Failure.REJECTION);
         }
     }
 
-    /**
-     * A consumer that has done some work may have exited as planned, and one that has done none may crash at every start. A suspect therefore
-     * alternates between both kinds.
-     */
     private void disconnected(Job job, Worker worker) {
-        if (!job.isSuspect()) {
-            job.disconnects++;
-            job.hasEndedNewConnection |= !worker.hasAcknowledged() && !worker.hasReturnedJobs;
-            worker.hasReturnedJobs = true;
+        if (worker.hasEndedOldest) {
             putBack(job);
-        } else if (survivesFailure(job, worker, "the consumer disconnected")) {
-            if (worker.hasAcknowledged()) {
-                jobs.forNewConsumer.add(job, ticks.now());
-            } else {
-                jobs.retry(job, job.attempts.retryAt());
-            }
+        } else {
+            failed(job, worker, Failure.DISCONNECT);
         }
     }
 
@@ -303,9 +313,9 @@ final class Dispatcher {
         if (!isTooLarge || !job.excludesAll(workers)) {
             job.deliveries--;
             jobs.restricted.add(job, ticks.now());
-        } else if (survivesFailure(job, worker, "too large for every consumer")) {
+        } else {
             job.clearExclusions();
-            jobs.retry(job, job.attempts.retryAt());
+            failed(job, worker, Failure.TOO_LARGE);
         }
     }
 
@@ -317,22 +327,39 @@ final class Dispatcher {
         }
     }
 
-    /** A consumer has tried a job and failed; returns whether the caller is to queue it again. */
-    private boolean survivesFailure(Job job, Worker worker, String reason) {
-        job.failedAt = worker;
-        job.firstFailureTick = job.attempts.failures() == 0 ? ticks.now() : job.firstFailureTick;
-        if (job.isProcessed) {
-            acknowledge(job);
-        } else if (policy.failed(job.attempts, worker.health, definition.maxDeliveries(), ticks.now())
+    private void failed(Job job, Worker worker, Failure failure) {
+        areRetriesFailing |= job.attempts.failures() > 0;
+        job.lastFailure = failure;
+        if (policy.failed(job.attempts, worker.health, definition.maxDeliveries(), ticks.now())
                 == FailurePolicy.Verdict.DEAD_LETTER) {
-            giveUp(job, reason);
-        } else if (blockedKeys.givesUp(job)) {
-            giveUp(job, reason + ", and blocked the queue for blocked_timeout");
+            giveUp(job, failure.reason);
+            return;
         }
-        return job.state == Job.State.IN_FLIGHT;
+        // a timeout is part of the backoff
+        long waited = failure == Failure.TIMEOUT ? Ticks.of(definition.ackTimeout()) : 0;
+        jobs.retry(job, Math.max(ticks.now(), job.attempts.retryAt() - waited));
+        if (blockedTimer.failed()) {
+            jobs.mostFailed(each -> each.state == Job.State.WAITING)
+                    .ifPresent(blocking -> unblock(blocking, "blocked the queue for blocked_timeout"));
+        }
+    }
+
+    /** Makes the message with the most failures a dead letter; returns false if none has failed. */
+    boolean skip() {
+        Optional<Job> blocking = jobs.mostFailed(job -> true);
+        blocking.ifPresent(job -> unblock(job, "skipped by an operator"));
+        return blocking.isPresent();
+    }
+
+    private void unblock(Job job, String why) {
+        // the next probe is the message that it has blocked
+        workers.forEach(worker -> worker.hadFresh = false);
+        jobs.take(job);
+        giveUp(job, requireNonNull(job.lastFailure).reason + ", and " + why);
     }
 
     private void giveUp(Job job, String reason) {
+        blockedTimer.reset();
         job.state = Job.State.FAILED;
         deadLetters.accept(job, reason + " (delivery " + job.deliveries + ")");
     }
@@ -343,6 +370,9 @@ final class Dispatcher {
     }
 
     private void drop(Job job) {
+        if (jobs.isLast(job)) {
+            blockedTimer.reset();
+        }
         counters.add(QueueCounters.Name.DROPPED, job.lease.isWithdrawn() ? 0 : 1);
         complete(job);
     }

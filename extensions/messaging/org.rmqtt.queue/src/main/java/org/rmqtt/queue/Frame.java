@@ -31,13 +31,25 @@ record Frame(String queue, boolean isForAgent, long link, long sequence, List<En
             Outcome.EXPIRED,
             Outcome.UNSENT);
 
+    /** UNDELIVERABLE stands for FORBIDDEN. */
+    static final int FORBIDDEN = 1;
+
+    /** DISCONNECTED by the client's DISCONNECT. */
+    static final int RETURNED = 2;
+
+    /** DISCONNECTED by the agent, after a timeout that it has not reported. */
+    static final int EXPELLED = 3;
+
+    /** The position of the doublings in the id of a delivery, which is opaque to earlier releases. */
+    static final int DOUBLINGS_SHIFT = 56;
+
     private static final byte VERSION = 1;
     private static final int ENTRY_BYTES = 1 + Long.BYTES + 2 * Integer.BYTES;
     private static final List<Op> OPS = List.of(Op.values());
 
     /** The first one goes to agents, and the others to dispatchers. */
     enum Op {
-        /** A delivery, its consumer, and the delivery count. */
+        /** A delivery, its consumer, and the delivery count. The top byte of its id says how often its timeout is doubled. */
         DELIVER,
         /** A consumer, its window, and 1 if it has subscribed with {@code $share}. */
         JOIN,
@@ -45,7 +57,7 @@ record Frame(String queue, boolean isForAgent, long link, long sequence, List<En
         LEAVE,
         /** A delivery that has timed out, 1 if it had been sent, and 1 if it was not tried. It occupies its consumer's window until it ends. */
         TIMEOUT,
-        /** A delivery, its outcome, and 1 if UNDELIVERABLE stands for FORBIDDEN, which earlier releases do not know. */
+        /** A delivery, its outcome, and a detail that earlier releases may ignore: 0, or a constant such as {@link Frame#FORBIDDEN}. */
         END,
         /** No consumer of the node has a delivery from before this link any more. */
         CLEAR

@@ -32,6 +32,9 @@ final class Handover implements QueueConsumer.Delivery {
     final long id;
     final Agent.Member member;
 
+    /** Whether it has ended with the client's DISCONNECT. */
+    volatile boolean isReturned;
+
     private final Message message;
     private final int count;
     private final Duration timeout;
@@ -44,7 +47,7 @@ final class Handover implements QueueConsumer.Delivery {
         this.count = entry.second();
         this.message = message;
         this.member = member;
-        this.timeout = timeout;
+        this.timeout = timeout.multipliedBy(1L << (id >>> Frame.DOUBLINGS_SHIFT));
         this.listener = listener;
     }
 
@@ -84,6 +87,12 @@ final class Handover implements QueueConsumer.Delivery {
     @Override
     public void end(QueueConsumer.Outcome outcome) {
         listener.ended(this, outcome);
+    }
+
+    @Override
+    public void returned() {
+        isReturned = true;
+        end(QueueConsumer.Outcome.DISCONNECTED);
     }
 
     /** Returns false if it has been sent already; either loop. */

@@ -18,26 +18,35 @@ final class Job {
         DONE
     }
 
+    enum Failure {
+        REJECTION("rejected by the consumer"),
+        TIMEOUT("not acknowledged within ack_timeout"),
+        DISCONNECT("the consumer disconnected"),
+        TOO_LARGE("too large for every consumer");
+
+        final String reason;
+
+        Failure(String reason) {
+            this.reason = reason;
+        }
+    }
+
     final WorkQueue.Lease lease;
     final Message message;
     final FailurePolicy.Attempts attempts = new FailurePolicy.Attempts();
     State state = State.WAITING;
     int deliveries;
 
-    /** How many of its deliveries have ended with their connection. */
-    int disconnects;
+    int timeouts;
+
+    /** How often it was the oldest message of a consumer that sent DISCONNECT. */
+    int returns;
+
+    @Nullable
+    Failure lastFailure;
 
     /** A consumer has acknowledged it after the timeout, while another one had it. */
     boolean isProcessed;
-
-    /** The consumer at which it last failed. */
-    @Nullable
-    Worker failedAt;
-
-    long firstFailureTick;
-
-    /** Whether it was the first message of a connection that ended without an acknowledgement. */
-    boolean hasEndedNewConnection;
 
     /** Where it waits; null unless it is {@link State#WAITING}. */
     @Nullable
@@ -57,9 +66,9 @@ final class Job {
         return message.topic().length() + message.payload().length;
     }
 
-    /** Whether it may be what crashes consumers. It is then delivered alone, so that the next crash has only one possible cause. */
-    boolean isSuspect() {
-        return disconnects >= 2;
+    /** Whether it has failed or timed out before. */
+    boolean isRetry() {
+        return attempts.failures() > 0 || timeouts > 0;
     }
 
     void exclude(Worker worker, long untilTick) {

@@ -1,63 +1,83 @@
 package org.rmqtt.queue;
 
-import java.util.List;
+import java.time.Duration;
 import java.util.Set;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.retry.FailurePolicy;
 
-/** Chooses the next job for a consumer, so that a further failure tells whether the message or the consumer is at fault. */
+/** Chooses the next job for a consumer: retries first, unless they would starve the other messages. */
 final class JobSelector {
     private final Jobs jobs;
-    private final List<Jobs.Line> retries;
     private final Set<Worker> workers;
     private final FailurePolicy policy;
     private final Ticks ticks;
+    private final QueueDefinition definition;
 
-    /** How long a job waits for the kind of consumer that it prefers. */
-    private final long patienceTicks;
+    /** The consumer that gets no messages, because a job has waited too long for an idle one. */
+    private @Nullable Worker draining;
 
-    JobSelector(Jobs jobs, Set<Worker> workers, FailurePolicy policy, Ticks ticks, long patienceTicks) {
+    JobSelector(Jobs jobs, Set<Worker> workers, FailurePolicy policy, Ticks ticks, QueueDefinition definition) {
         this.jobs = jobs;
-        this.retries = List.of(jobs.suspects, jobs.failed, jobs.returned);
         this.workers = workers;
         this.policy = policy;
         this.ticks = ticks;
-        this.patienceTicks = patienceTicks;
+        this.definition = definition;
     }
 
-    /** Null if there is none, or if the consumer must first answer its messages to get a suspect. */
+    /**
+     * Null if there is none, or if the consumer is being drained.
+     *
+     * @param areRetriesFailing whether a retry has failed since the last success
+     */
     @Nullable
-    Job next(Worker worker) {
-        // bad messages often come in a series, so the newest one is the best probe
-        Job fresh = worker.health.isDown() ? jobs.fresh.last() : jobs.fresh.first();
-        Job retry = nextRetry(worker);
-        // retries go first, but must not starve the successes that are the evidence against them
-        boolean isFreshTurn = worker.isProbed() && !worker.hadFresh;
-        if (retry == null || (fresh != null && isFreshTurn)) {
-            return fresh;
+    Job next(Worker worker, boolean areRetriesFailing) {
+        Job untried = nextUntried(worker);
+        boolean isUntriedTurn = worker.isProbed() ? !worker.hadFresh : areRetriesFailing && !worker.health.isWorking();
+        if ((untried != null && isUntriedTurn) || (worker.isUnresponsive && worker.active > 0)) {
+            return untried;
         }
-        return retry.isSuspect() && worker.active > 0 ? null : retry;
-    }
-
-    private @Nullable Job nextRetry(Worker worker) {
-        Job first = jobs.forNewConsumer.first();
-        if (first != null && (isOverdue(first) ? suits(first, worker) : worker.isNew())) {
-            return first;
-        }
-        Job restricted = nextRestricted(worker);
-        if (restricted != null) {
-            return restricted;
-        }
-        // a new connection first shows that it works, or bad messages that each end one would starve all others
-        boolean needsProof = worker.isNew() && (jobs.fresh.first() != null || jobs.returned.first() != null);
-        for (Jobs.Line line : retries) {
-            Job job = line.first();
-            boolean isDeferred = job != null && needsProof && job.attempts.failures() > 0;
-            if (job != null && !isDeferred && suits(job, worker) && !prefersAnother(job, worker)) {
-                return job;
+        Job forIdle = jobs.forIdleConsumer.first();
+        if (forIdle != null && suits(forIdle, worker)) {
+            if (worker.active == 0) {
+                draining = null;
+                return forIdle;
+            }
+            if (drainsFor(forIdle, worker)) {
+                return null;
             }
         }
-        return null;
+        Job retry = jobs.failed.first();
+        if (retry != null && suits(retry, worker)) {
+            return retry;
+        }
+        Job slow = jobs.slow.first();
+        return slow != null && (untried == null || hasWaited(slow, definition.blockedTimeout())) && suits(slow, worker)
+                ? slow
+                : untried;
+    }
+
+    private boolean hasWaited(Job job, Duration time) {
+        return ticks.now() - job.position.dueAt() >= Ticks.of(time);
+    }
+
+    private boolean drainsFor(Job job, Worker worker) {
+        if (!hasWaited(job, definition.ackTimeout())) {
+            return false;
+        }
+        if (draining == null || !draining.health.isWorking()) {
+            draining = worker;
+        }
+        return draining == worker && worker.health.isWorking();
+    }
+
+    private @Nullable Job nextUntried(Worker worker) {
+        Job job = jobs.returned.first();
+        job = job == null ? nextRestricted(worker) : job;
+        if (job != null) {
+            return job;
+        }
+        // bad messages often come in a series, so the newest one is the best probe
+        return worker.health.isDown() ? jobs.fresh.last() : jobs.fresh.first();
     }
 
     private @Nullable Job nextRestricted(Worker worker) {
@@ -71,14 +91,6 @@ final class JobSelector {
 
     private boolean suits(Job job, Worker worker) {
         return policy.suits(job.attempts, worker.health) && !(worker.isUnresponsive && hasAlternative(job, worker));
-    }
-
-    private boolean prefersAnother(Job job, Worker worker) {
-        return job.failedAt == worker && !isOverdue(job) && hasAlternative(job, worker);
-    }
-
-    private boolean isOverdue(Job job) {
-        return ticks.now() - job.position.dueAt() >= patienceTicks;
     }
 
     private boolean hasAlternative(Job job, Worker worker) {

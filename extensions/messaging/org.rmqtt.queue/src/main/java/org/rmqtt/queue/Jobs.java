@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -60,16 +61,19 @@ final class Jobs {
     /** Delivered, but not known to have been tried. */
     final Line returned = new Line();
 
+    /** Rejected, or timed out once. */
     final Line failed = new Line();
-    final Line suspects = new Line();
 
-    /** Suspects that are to be the first message of a connection. */
-    final Line forNewConsumer = new Line();
+    /** Timed out repeatedly. These may occupy a consumer for long, so the others go first. */
+    final Line slow = new Line();
+
+    /** These go only to an idle consumer, so that they are its oldest message if they end its connection again. */
+    final Line forIdleConsumer = new Line();
 
     /** Some consumers cannot receive these, so each consumer has a cursor in this line. */
     final Line restricted = new Line();
 
-    private final List<Line> lines = List.of(fresh, returned, failed, suspects, forNewConsumer, restricted);
+    private final List<Line> lines = List.of(fresh, returned, failed, slow, forIdleConsumer, restricted);
     private final QueueDefinition definition;
     private final Ticks ticks;
 
@@ -97,20 +101,27 @@ final class Jobs {
         return definition.isOrdered() ? keys.get(definition.keyOf(job.message)) : null;
     }
 
-    /** Whether later messages of its key wait for a job. */
-    boolean blocksOthers(Job job) {
-        Line behind = successors(job);
-        return behind != null && !behind.jobs.isEmpty();
-    }
-
-    /** How many keys have unfinished jobs. */
-    int keys() {
-        return keys.size();
+    /** The job with the most failures, and the oldest of those; empty if none has failed. */
+    Optional<Job> mostFailed(Predicate<Job> test) {
+        return unfinished.stream()
+                .filter(job -> job.attempts.failures() > 0 && job.state != Job.State.FAILED)
+                .filter(job -> !job.isProcessed && !job.lease.isWithdrawn() && test.test(job))
+                .reduce((older, newer) -> newer.attempts.failures() > older.attempts.failures() ? newer : older);
     }
 
     /** A job is to be delivered again from a tick on. */
     void retry(Job job, long dueAt) {
-        (job.isSuspect() ? suspects : job.attempts.failures() > 0 ? failed : returned).add(job, dueAt);
+        if (job.timeouts > 1) {
+            slow.add(job, dueAt);
+        } else if (job.lastFailure == Job.Failure.DISCONNECT) {
+            forIdleConsumer.add(job, dueAt);
+        } else {
+            (job.isRetry() ? failed : returned).add(job, dueAt);
+        }
+    }
+
+    boolean isLast(Job job) {
+        return unfinished.size() == 1 && unfinished.contains(job);
     }
 
     boolean hasDue() {

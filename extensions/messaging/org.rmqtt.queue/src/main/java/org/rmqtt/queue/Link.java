@@ -90,7 +90,11 @@ final class Link {
                 Frame.Op.END,
                 delivery,
                 Frame.OUTCOMES.indexOf(isForbidden ? Outcome.UNDELIVERABLE : outcome),
-                isForbidden ? 1 : 0);
+                isForbidden ? Frame.FORBIDDEN : 0);
+    }
+
+    void disconnected(long delivery, int detail) {
+        add(Frame.Op.END, delivery, Frame.OUTCOMES.indexOf(Outcome.DISCONNECTED), detail);
     }
 
     void flush() {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -187,6 +188,10 @@ final class LocalQueue {
 
     CompletionStage<Long> purge() {
         return drops.purge();
+    }
+
+    CompletionStage<Boolean> skip() {
+        return CompletableFuture.supplyAsync(() -> dispatching != null && dispatching.dispatcher.skip(), loop);
     }
 
     DeadLetterStore<?> deadLetters() {

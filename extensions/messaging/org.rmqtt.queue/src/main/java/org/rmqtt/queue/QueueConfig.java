@@ -57,7 +57,7 @@ import org.rmqtt.api.tenant.Tenant;
                     absent = "30s",
                     takes = @Takes(value = DURATION, from = "100ms", to = "1d"),
                     description =
-                            "A message is delivered again if its consumer acknowledges neither it nor an earlier one for this long."),
+                            "A message is delivered again if its consumer acknowledges neither it nor an earlier one for this long. The timeout of that message then doubles."),
             @MoreKeys.Key(
                     name = "retry_delay",
                     absent = "1s",
@@ -89,7 +89,7 @@ import org.rmqtt.api.tenant.Tenant;
                     absent = "10m",
                     takes = @Takes(value = DURATION, from = "0s", to = "365d"),
                     description =
-                            "If failing messages block all keys of an ordered queue for this long, one becomes a dead letter."),
+                            "Each time that deliveries fail for this long without a success, the message with the most failures becomes a dead letter."),
             @MoreKeys.Key(
                     name = "max_size",
                     absent = "1GB",

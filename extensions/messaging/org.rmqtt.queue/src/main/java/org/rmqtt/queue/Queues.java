@@ -153,6 +153,11 @@ public final class Queues implements QueueControl, FilterInterceptor, AutoClosea
     }
 
     @Override
+    public CompletionStage<Boolean> skip(String name) {
+        return queue(name).map(LocalQueue::skip).orElseGet(() -> CompletableFuture.completedFuture(false));
+    }
+
+    @Override
     public CompletionStage<Boolean> delete(String name) {
         if (queues.containsKey(name)) {
             return CompletableFuture.failedFuture(new IllegalStateException(

@@ -1,6 +1,5 @@
 package org.rmqtt.queue;
 
-import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.retry.FailurePolicy;
 
 /** A consumer on any node, as the dispatcher knows it. */
@@ -32,19 +31,19 @@ final class Worker {
     int active;
 
     long activeBytes;
-    boolean hasSuspect;
 
-    boolean hasReturnedJobs;
+    /** The active ones that are retries. */
+    int activeRetries;
+
+    /** Whether the end of its connection has been applied to its oldest delivery. */
+    boolean hasEndedOldest;
 
     /** From a timeout to its next PUBACK. */
     boolean isUnresponsive;
 
-    /** Identifies the message of its last timeout, if it has tried that one and answered nothing since. */
-    FailurePolicy.@Nullable Attempts lastIgnored;
-
     boolean hasLeft;
 
-    /** Whether its last message was a probe with a first delivery. */
+    /** Whether its last message was a probe, and no retry. */
     boolean hadFresh;
 
     /** It cannot receive the jobs of {@link Jobs#restricted} up to here. */
@@ -61,23 +60,15 @@ final class Worker {
         this.isShared = isShared;
     }
 
-    /** An unresponsive one gets one message at a time. */
+    /** An unresponsive one gets one message at a time, besides a retry, whose timeout may be long. */
     boolean hasRoom(long now) {
         return !hasLeft
                 && occupied < receiveMaximum
-                && active < (isUnresponsive || hasSuspect ? 1 : window)
+                && active < window
+                && (!isUnresponsive || active == activeRetries)
                 && activeBytes < MAX_BYTES
                 && now >= pausedUntil
                 && health.isReady(now);
-    }
-
-    boolean hasAcknowledged() {
-        return health.hasSucceeded();
-    }
-
-    /** Whether it has not been assigned any message. */
-    boolean isNew() {
-        return !hasAcknowledged() && !health.hasFailed() && occupied == 0 && undeliverable == 0;
     }
 
     /** Whether it gets single messages that test it. */
@@ -93,7 +84,6 @@ final class Worker {
     /** It has sent a PUBACK. */
     void answered() {
         isUnresponsive = false;
-        lastIgnored = null;
         undeliverable = 0;
     }
 }

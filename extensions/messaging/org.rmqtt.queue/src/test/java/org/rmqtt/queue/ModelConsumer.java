@@ -3,6 +3,7 @@ package org.rmqtt.queue;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.queue.Dispatcher.Assignment;
@@ -17,7 +18,7 @@ final class ModelConsumer {
         FLAKY,
         /** Fails what exceeds five messages per second. */
         RATE_LIMITED,
-        /** Exits after a few messages. */
+        /** Disconnects after a few messages. */
         SHORT_LIVED,
         BROKEN,
         WITHOUT_ACCESS,
@@ -29,10 +30,11 @@ final class ModelConsumer {
     enum Failure {
         REJECT,
         IGNORE,
-        CRASH
+        CRASH,
+        DISCONNECT
     }
 
-    private record Ignored(Assignment assignment, long position, long tick) {}
+    private record Ignored(Assignment assignment, long position, long tick, long timeout) {}
 
     private final ModelQueue queue;
     final Kind kind;
@@ -77,16 +79,21 @@ final class ModelConsumer {
         for (int i = 0; i < 8 && now >= busyUntil && !prefetched.isEmpty(); i++) {
             handleNext(now);
         }
-        long timeout = Ticks.of(queue.definition.ackTimeout());
-        while (!ignored.isEmpty() && now - ignored.element().tick >= timeout) {
-            Ignored first = ignored.remove();
-            timedOut.add(first);
-            queue.dispatcher.timedOut(
-                    first.assignment, first.position <= answeredPosition + 1 ? Progress.TRIED : Progress.SENT);
+        for (Ignored each : List.copyOf(ignored)) {
+            if (now - each.tick >= each.timeout) {
+                ignored.remove(each);
+                timedOut.add(each);
+                queue.dispatcher.timedOut(
+                        each.assignment, each.position <= answeredPosition + 1 ? Progress.TRIED : Progress.SENT);
+            }
         }
-        if (timedOut.size() == window && now - timedOut.getLast().tick >= 2 * timeout) {
-            exit(now);
+        if (timedOut.size() == window && timedOut.stream().allMatch(each -> now - each.tick >= 2 * each.timeout)) {
+            exit(now, false);
         }
+    }
+
+    private Ignored ignore(Assignment assignment, long now) {
+        return new Ignored(assignment, position, now, Ticks.of(queue.definition.ackTimeout()) << assignment.doublings);
     }
 
     private void handleNext(long now) {
@@ -100,7 +107,7 @@ final class ModelConsumer {
             return;
         }
         if (lifetime-- == 0) {
-            exit(now);
+            exit(now, true);
             return;
         }
         position++;
@@ -113,8 +120,9 @@ final class ModelConsumer {
         }
         switch (failure) {
             case REJECT -> answer(Outcome.REJECTED);
-            case IGNORE -> ignored.add(new Ignored(prefetched.remove(), position, now));
-            case CRASH -> exit(now);
+            case IGNORE -> ignored.add(ignore(prefetched.remove(), now));
+            case CRASH -> exit(now, false);
+            case DISCONNECT -> exit(now, true);
         }
     }
 
@@ -131,13 +139,20 @@ final class ModelConsumer {
         queue.dispatcher.ended(prefetched.remove(), outcome);
     }
 
-    private void exit(long now) {
+    void crash() {
+        exit(busyUntil, false);
+    }
+
+    private void exit(long now, boolean sendsDisconnect) {
+        Consumer<Assignment> end = sendsDisconnect
+                ? queue.dispatcher::returned
+                : each -> queue.dispatcher.ended(each, Outcome.DISCONNECTED);
         queue.dispatcher.leave(worker);
         for (Deque<Ignored> held : List.of(timedOut, ignored)) {
-            held.forEach(each -> queue.dispatcher.ended(each.assignment, Outcome.DISCONNECTED));
+            held.forEach(each -> end.accept(each.assignment));
             held.clear();
         }
-        prefetched.forEach(each -> queue.dispatcher.ended(each, Outcome.DISCONNECTED));
+        prefetched.forEach(end);
         prefetched.clear();
         worker = null;
         busyUntil = now + random.nextInt(2, 20);

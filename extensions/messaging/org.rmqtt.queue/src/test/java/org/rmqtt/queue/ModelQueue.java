@@ -25,9 +25,6 @@ final class ModelQueue {
 
     int attempts;
 
-    /** Whether a message has succeeded after a failure, which shows that the consumers are unreliable. */
-    private boolean hasRecovered;
-
     private final Ticks ticks = new Ticks();
     private final RandomGenerator random;
     private final Map<String, Item> lastOfTopic = new HashMap<>();
@@ -41,8 +38,7 @@ final class ModelQueue {
         boolean isProcessed;
         boolean isDeadLetter;
         boolean isFinished;
-        /** It became a dead letter before any message had succeeded on a retry. */
-        boolean isEarlyDeadLetter;
+        long finishedSeconds;
 
         private final Message message;
         private final Item predecessor;
@@ -64,8 +60,7 @@ final class ModelQueue {
                 throw new AssertionError(this + " is lost, or deleted twice");
             }
             isFinished = true;
-            isEarlyDeadLetter = isDeadLetter && !hasRecovered;
-            hasRecovered |= isProcessed && attempts > 1;
+            finishedSeconds = seconds();
             finished++;
         }
 
@@ -108,6 +103,21 @@ final class ModelQueue {
         }
         item.attempts++;
         attempts++;
+    }
+
+    long seconds() {
+        return ticks.now() / Ticks.PER_SECOND;
+    }
+
+    List<Item> good() {
+        return items.stream().filter(item -> !item.isBad).toList();
+    }
+
+    List<Integer> deadLetters() {
+        return items.stream()
+                .filter(item -> item.isDeadLetter)
+                .map(item -> item.index)
+                .toList();
     }
 
     boolean isEmpty() {

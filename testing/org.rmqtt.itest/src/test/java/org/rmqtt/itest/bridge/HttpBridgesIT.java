@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.itest.bridge.Bridged.bridge;
 import static org.rmqtt.itest.bridge.Bridged.entry;
+import static org.rmqtt.test.support.Await.until;
 
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
@@ -70,9 +71,13 @@ class HttpBridgesIT {
         server.createContext("/", exchange -> {
             try (exchange) {
                 String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-                int status = requests.incrementAndGet() == 1 ? 429 : body.contains("13") ? 502 : 204;
+                int status = requests.incrementAndGet() == 1
+                        ? 429
+                        : body.contains("13") ? 502 : body.contains("77") ? 409 : 204;
                 if (status == 429) {
                     exchange.getResponseHeaders().set("Retry-After", "3600");
+                } else if (status == 409) {
+                    exchange.getResponseHeaders().set("Retry-After", "0");
                 } else if (status == 204) {
                     accepted.add(exchange.getRequestURI() + " "
                             + exchange.getRequestHeaders().getFirst("Authorization") + " " + body);
@@ -104,6 +109,7 @@ class HttpBridgesIT {
                     .hasSizeLessThan(9)
                     .allMatch(request -> request.matches("/in\\?key=hush Bearer hush \\[\\d+(,\\d+){0,3}]"));
             assertThat(accepted.toString().replaceAll("\\D+", " ").strip()).isEqualTo("10 11 12 14 15 16 17 18 19");
+            skipBlockingMessage(broker);
 
             broker.set(
                     INFLUX,
@@ -118,5 +124,20 @@ class HttpBridgesIT {
         } finally {
             server.stop(0);
         }
+    }
+
+    /** A response with any Retry-After is retried without limit, so only an operator gets past it. */
+    private static void skipBlockingMessage(Bridged broker) throws Exception {
+        broker.await(HTTP + "/web", "refused", 1);
+        try (Probe probe = new Probe("device", broker.port())) {
+            probe.publish("h", "77");
+            broker.awaitError(HTTP + "/web", "409, Retry-After 0 s");
+            probe.publish("h", "20");
+        }
+        until(
+                "the message is skipped",
+                () -> broker.order(HTTP + "/web", "skip").get("skipped").getAsInt() == 1);
+        broker.await(HTTP + "/web", "sent", 10);
+        broker.await(HTTP + "/web", "dead_letters", 2);
     }
 }

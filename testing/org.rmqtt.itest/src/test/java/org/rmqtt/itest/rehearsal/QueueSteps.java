@@ -174,8 +174,27 @@ final class QueueSteps {
                 return deadLetters(node).size() == 1;
             });
             await(stage, OUTAGE, queue -> queue.get("messages").getAsInt() == 0);
+            skip(stage, publisher, consumer);
         }
         node.call("DELETE", OUTAGE + "/dead-letters", null);
+    }
+
+    /** A bad message is alone in its queue, so its failures do not count. An operator skips it, through any node. */
+    private static void skip(Stage stage, Peer publisher, Peer consumer) throws Exception {
+        Node node = stage.anyNode();
+        assertThat(skipped(node)).isZero();
+        assertThat(publisher.publish("outage/a", 1, "blocking")).isZero();
+        consumer.ack(4, consumer.receive().id(), 0x80);
+        assertThat(consumer.receive().text()).isEqualTo("blocking");
+
+        assertThat(skipped(node)).isOne();
+
+        until("it is a dead letter", () -> deadLetters(node).toString().contains("skipped by an operator"));
+        await(stage, OUTAGE, queue -> queue.get("messages").getAsInt() == 0);
+    }
+
+    private static int skipped(Node node) throws Exception {
+        return node.call("PUT", OUTAGE + "/skip", null).object().get("skipped").getAsInt();
     }
 
     private static List<JsonElement> deadLetters(Node node) throws Exception {

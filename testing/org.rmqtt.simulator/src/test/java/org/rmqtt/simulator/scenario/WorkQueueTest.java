@@ -182,6 +182,43 @@ class WorkQueueTest extends ClusterScenario {
         until("it is disconnected", () -> !worker.client.isConnected());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {QUEUE, SHARED})
+    void theTimeoutDoublesUntilALongJobCanFinish(String filter) {
+        start(3, properties("ack_timeout", "2s", "shared_group", "g"));
+        publish("q/a", 0, 1);
+
+        for (int run = 0; run < (filter.equals(SHARED) ? 3 : 2); run++) {
+            Worker worker = new Worker(otherNode(), filter, 1, text -> false);
+            Publish job = worker.await(1);
+            cluster.scheduler().runFor(6000);
+            worker.answer(job, ReasonCode.SUCCESS);
+        }
+
+        assertThat(deadTexts()).isEmpty();
+        assertThat(queues.sum("messages")).isZero();
+    }
+
+    @Test
+    void aDisconnectIsNoFailureAndALostConnectionIsOneOfItsOldestMessage() {
+        start(3, properties("max_deliveries", 1));
+        publish("q/a", 0, 40);
+        for (int restarts = 0; restarts < 2; restarts++) {
+            Worker batching = new Worker(otherNode(), QUEUE, 16, text -> false);
+            batching.await(16);
+            batching.client.disconnect();
+            assertThat(deadTexts()).isEmpty();
+        }
+
+        Worker crashing = new Worker(otherNode(), QUEUE, 16, text -> false);
+        crashing.await(16);
+        crashing.client.drop(true);
+
+        assertThat(deadTexts()).containsExactly("m0");
+        new Worker(otherNode(), QUEUE, 16, text -> false).await(16);
+        assertThat(queues.sum("timeouts")).isZero();
+    }
+
     @Test
     void aPlaceInTheWindowOfAHungWorkerIsNoFailure() {
         start(3, properties("max_deliveries", 1, "ack_timeout", "2s"));
@@ -201,7 +238,7 @@ class WorkQueueTest extends ClusterScenario {
 
         cluster.scheduler().runFor(59_000);
         assertThat(queues.sum("dead_lettered")).isZero();
-        cluster.scheduler().runFor(110_000);
+        cluster.scheduler().runFor(55_000);
         assertThat(deadTexts()).containsExactly("m0");
     }
 
@@ -354,8 +391,7 @@ class WorkQueueTest extends ClusterScenario {
         start(1, properties());
         publish("q/a", 0, 5);
 
-        // the first two crashes have several possible causes
-        for (int crashes = 0; crashes < 2 + 5; crashes++) {
+        for (int crashes = 0; crashes < 5; crashes++) {
             Worker worker = new Worker(1, QUEUE, 16, text -> false);
             for (int next = 1; !SimClient.text(worker.await(next).payload()).equals("m0"); next++) {
                 worker.answer(worker.await(next), ReasonCode.SUCCESS);

@@ -74,6 +74,13 @@ record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                 this::drop));
         all.add(new Endpoint(
                 "PUT",
+                ONE + "/skip",
+                "skip_bridge_message",
+                "Moves the oldest failed message of a bridge to its dead letters",
+                List.of(),
+                this::skip));
+        all.add(new Endpoint(
+                "PUT",
                 ONE + "/test",
                 "test_bridge",
                 "Opens a separate test connection for a bridge on each node",
@@ -134,6 +141,16 @@ record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
         return nodes(request)
                 .thenCompose(nodes -> NodeRows.total(queries, nodes, "bridge.drop", named(request)))
                 .thenApply(count -> Reply.json(Json.figures(Map.of("dropped", count))));
+    }
+
+    private CompletionStage<Reply> skip(Request request) {
+        return row(request)
+                .thenApply(row -> Json.rows(row.get("nodes"))
+                        .filter(node -> !node.get("state").getAsString().equals("standby"))
+                        .map(node -> node.get("node_id").getAsLong())
+                        .toList())
+                .thenCompose(nodes -> NodeRows.total(queries, nodes, "bridge.skip", named(request)))
+                .thenApply(count -> Reply.json(Json.of("skipped", count)));
     }
 
     private CompletionStage<Reply> test(Request request) {

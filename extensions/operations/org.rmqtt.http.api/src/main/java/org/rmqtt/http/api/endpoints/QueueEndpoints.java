@@ -50,7 +50,14 @@ record QueueEndpoints(NodeQueries queries) {
                 "purge_queue",
                 "Deletes the messages of a work queue",
                 List.of(),
-                request -> row(request).thenCompose(this::purge)));
+                request -> row(request).thenCompose(queue -> count(queue, "queue.purge", "dropped"))));
+        all.add(new Endpoint(
+                "PUT",
+                ONE + "/skip",
+                "skip_queue_message",
+                "Moves the message with the most failures to the dead letters of a work queue",
+                List.of(),
+                request -> row(request).thenCompose(queue -> count(queue, "queue.skip", "skipped"))));
         new DeadLetterEndpoints(queries, "queue", this::row, QueueEndpoints::requireDispatcher)
                 .addTo(all, ONE, "queue_dead_letters");
     }
@@ -89,14 +96,14 @@ record QueueEndpoints(NodeQueries queries) {
         }
     }
 
-    private CompletionStage<Reply> purge(JsonObject queue) {
+    private CompletionStage<Reply> count(JsonObject queue, String what, String field) {
         requireDispatcher(queue);
         List<Long> nodes = Json.rows(queue.get("nodes"))
                 .filter(QueueEndpoints::isDispatched)
                 .map(node -> node.get("node_id").getAsLong())
                 .toList();
-        return NodeRows.total(queries, nodes, "queue.purge", Json.of("name", name(queue)))
-                .thenApply(count -> Reply.json(Json.of("dropped", count)));
+        return NodeRows.total(queries, nodes, what, Json.of("name", name(queue)))
+                .thenApply(count -> Reply.json(Json.of(field, count)));
     }
 
     private CompletionStage<Reply> delete(JsonObject queue) {

@@ -41,6 +41,7 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
                 CompletableFuture.completedFuture(
                         new JsonPrimitive(bridge.view().pauseKey()));
             case "bridge.drop" -> bridge.dropQueue().thenApply(JsonPrimitive::new);
+            case "bridge.skip" -> CompletableFuture.completedFuture(new JsonPrimitive(bridge.skip() ? 1 : 0));
             case "bridge.letters" ->
                 CompletableFuture.completedFuture(
                         DeadLetterRows.of(node, bridge.deadLetters(DeadLetterRows.limit(with)), with));

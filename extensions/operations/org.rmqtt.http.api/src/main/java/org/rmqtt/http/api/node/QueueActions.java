@@ -37,6 +37,7 @@ public record QueueActions(long node, Supplier<Optional<QueueControl>> control) 
         QueueControl queues = control.get().orElseThrow(() -> missing(name));
         return switch (what) {
             case "queue.purge" -> queues.purge(name).thenApply(JsonPrimitive::new);
+            case "queue.skip" -> queues.skip(name).thenApply(isSkipped -> new JsonPrimitive(isSkipped ? 1 : 0));
             case "queue.delete" -> delete(queues, name);
             case "queue.letters" ->
                 queues.deadLetters(name, DeadLetterRows.limit(with))
