@@ -58,7 +58,7 @@ public enum DataFormat {
     USERS(BrokerState.BACKFILLS, "6f9589fb", "auth/file/PasswordFile", "UserOverrides"),
     REVOCATION_LISTS(BrokerState.BACKFILLS, "2c7f21a7", "CrlHistoryFile"),
     REQUIRED_PLUGINS(BrokerState.BACKFILLS, "56e75671", "RequiredPlugins"),
-    WORK_QUEUES(BrokerState.BACKFILLS, "36540886", "queue/Frame", "queue/Envelope"),
+    WORK_QUEUES(BrokerState.BACKFILLS, "663e0a8a", "queue/Frame", "queue/Envelope"),
     RECEIPTS(BrokerState.BACKFILLS, "f3a5778c", "storage/Receipts"),
     FILES_THAT_EARLIER_RELEASES_IGNORE(
             BrokerState.BACKFILLS, "58488f09", "DeploymentStore", "LevelFile", "BundleStore"),
