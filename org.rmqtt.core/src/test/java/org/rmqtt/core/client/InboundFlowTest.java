@@ -159,6 +159,20 @@ class InboundFlowTest {
     }
 
     @Test
+    void aNodeThatDrainsAcceptsTheMessagesBeforeAnAcknowledgement() {
+        SteppedClient worker = new SteppedClient(
+                node, 0, new Connect(MqttVersion.V3_1_1, "worker", false, 0, null, null, null, PropertySet.NONE));
+        subscribe(worker, "in", QoS.AT_LEAST_ONCE);
+        send(watcher, publish("in", new byte[1], QoS.AT_LEAST_ONCE, 1));
+        ClientConnection connection = (ClientConnection) worker.handler;
+        assertThat(connection.finish()).isFalse();
+        send(worker, publish("out", new byte[] {'1'}, QoS.AT_LEAST_ONCE, 1), new PubAck(worker.packetIds.get(0)));
+
+        assertThat(connection.finish()).isTrue();
+        assertThat(watcher.messages).containsExactly("out=1");
+    }
+
+    @Test
     void aPingDoesNotOvertakeAShortHold() {
         SteppedClient client = hold(connect("client", 0), Hold.ANSWER);
         send(client, publish("out", new byte[1], QoS.AT_LEAST_ONCE, 1), PingReq.INSTANCE);

@@ -56,7 +56,9 @@ final class OrderCheck {
             if (sent != null && message.qos() > 0 && message.kind() == Kind.ORDINARY && seen.add(message.text())) {
                 for (Flow flow : flowsOf(sent, subscriber, next)) {
                     Publication before = last.put(flow, sent);
-                    if (before != null && before.sequence() > sent.sequence() && !isRewound(subscriber, next, sent, before)) {
+                    if (before != null
+                            && before.sequence() > sent.sequence()
+                            && !isRewound(subscriber, next, sent, before)) {
                         return Optional.of("order: " + subscriber.id() + " got '" + message.text() + "' after '"
                                 + before.message().text() + "'");
                     }
@@ -78,9 +80,11 @@ final class OrderCheck {
     private boolean isRewound(ClientHistory subscriber, Delivery late, Publication sent, Publication newer) {
         List<Delivery> all = subscriber.deliveries();
         return !subscriber.isClean()
-                && timeline.hasReportedDrop(subscriber, subscriber.connectionOf(late).session(), sent)
+                && timeline.hasReportedDrop(
+                        subscriber, subscriber.connectionOf(late).session(), sent)
                 && all.subList(all.indexOf(late), all.size()).stream()
-                        .anyMatch(each -> each.message().text().equals(newer.message().text()));
+                        .anyMatch(each ->
+                                each.message().text().equals(newer.message().text()));
     }
 
     private List<Flow> flowsOf(Publication sent, ClientHistory subscriber, Delivery delivery) {
