@@ -118,8 +118,12 @@ final class Dispatcher {
         policy.unavailable(worker.health);
     }
 
+    private boolean hasRoom(Worker worker) {
+        return worker.hasRoom(ticks.now(), jobs.bytes() / Math.max(1, workers.size()));
+    }
+
     private void offer(Worker worker) {
-        if (worker.hasRoom(ticks.now())) {
+        if (hasRoom(worker)) {
             available.add(worker);
         }
     }
@@ -157,7 +161,7 @@ final class Dispatcher {
         while (!available.isEmpty() && jobs.hasDue()) {
             Worker worker = available.iterator().next();
             available.remove(worker);
-            Job job = worker.hasRoom(ticks.now()) ? selector.next(worker, areRetriesFailing) : null;
+            Job job = hasRoom(worker) ? selector.next(worker, areRetriesFailing) : null;
             if (job == null) {
                 skipped.add(worker);
                 continue;

@@ -76,6 +76,7 @@ final class Jobs {
     private final List<Line> lines = List.of(fresh, returned, failed, slow, forIdleConsumer, restricted);
     private final QueueDefinition definition;
     private final Ticks ticks;
+    private long bytes;
 
     /** For each key that has an unfinished job, the later ones. */
     private final Map<String, Line> keys = new HashMap<>();
@@ -90,6 +91,7 @@ final class Jobs {
 
     void add(Job job) {
         unfinished.add(job);
+        bytes += job.bytes();
         Line behind = successors(job);
         if (behind == null && definition.isOrdered()) {
             keys.put(definition.keyOf(job.message), new Line());
@@ -118,6 +120,11 @@ final class Jobs {
         } else {
             (job.isRetry() ? failed : returned).add(job, dueAt);
         }
+    }
+
+    /** Of all unfinished jobs. */
+    long bytes() {
+        return bytes;
     }
 
     boolean isLast(Job job) {
@@ -152,6 +159,7 @@ final class Jobs {
         if (!unfinished.remove(job)) {
             return;
         }
+        bytes -= job.bytes();
         Line behind = successors(job);
         if (behind != null && !behind.jobs.containsKey(job.position)) {
             Job next = behind.first();

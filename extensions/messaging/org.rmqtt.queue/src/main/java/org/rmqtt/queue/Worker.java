@@ -4,8 +4,8 @@ import org.rmqtt.api.retry.FailurePolicy;
 
 /** A consumer on any node, as the dispatcher knows it. */
 final class Worker {
-    /** A consumer that holds this much gets no more, so that a hung one cannot hold all the memory for leases. */
-    private static final long MAX_BYTES = 4L << 20;
+    /** Beyond this, a consumer gets only an equal share of the leased bytes, so that a hung one cannot hold all the memory for leases. */
+    private static final long MIN_BYTES = 4L << 20;
 
     /** Each time that so many more messages in a row are undeliverable, the consumer's pause grows by a tick. */
     private static final int UNDELIVERABLE_PER_TICK = 64;
@@ -61,12 +61,12 @@ final class Worker {
     }
 
     /** An unresponsive one gets one message at a time, besides a retry, whose timeout may be long. */
-    boolean hasRoom(long now) {
+    boolean hasRoom(long now, long shareBytes) {
         return !hasLeft
                 && occupied < receiveMaximum
                 && active < window
                 && (!isUnresponsive || active == activeRetries)
-                && activeBytes < MAX_BYTES
+                && activeBytes < Math.max(MIN_BYTES, shareBytes)
                 && now >= pausedUntil
                 && health.isReady(now);
     }

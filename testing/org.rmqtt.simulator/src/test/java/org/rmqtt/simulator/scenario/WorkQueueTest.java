@@ -2,6 +2,7 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -527,6 +528,20 @@ class WorkQueueTest extends ClusterScenario {
         Worker worker = new Worker(1, QUEUE, 16, text -> true);
         worker.await(4);
         assertThat(worker.history()).containsExactly("m0#1", "m1#1", "m2#1", "paused#1");
+    }
+
+    @Test
+    void workersGetWholeBatchesOfLargeJobs() {
+        start(new SimCluster.Settings(3, Duration.ofSeconds(5), 256 << 20, 1 << 30), properties());
+        List<Worker> workers = List.of(
+                new Worker(otherNode(), QUEUE, 12, text -> false), new Worker(otherNode(), QUEUE, 12, text -> false));
+        settle();
+        IntStream.range(0, 24)
+                .forEach(i -> publisher.publish(
+                        new SimClient.Published("q/a", "m" + i, QoS.AT_LEAST_ONCE, false, 512 << 10)));
+        cluster.scheduler().runFor(10_000);
+
+        assertThat(workers).allSatisfy(worker -> assertThat(worker.history()).hasSize(12));
     }
 
     @Test
