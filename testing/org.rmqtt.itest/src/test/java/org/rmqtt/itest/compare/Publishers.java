@@ -28,6 +28,10 @@ final class Publishers {
             String name = "gateway" + i;
             Connection gateway = trial.connect(name);
             for (int number = i * burst; number < (i + 1) * burst; number++) {
+                if (burst == WINDOWED_BURST && number == (i + 1) * burst - Connection.DEFAULT_WINDOW) {
+                    // the rest leaves in one write: of many small ones, the close may discard the last
+                    gateway.completeFlows();
+                }
                 gateway.publish(trial.dataTopic(), qos, trial.workload.payload(number));
             }
             if (qos == 2) {
