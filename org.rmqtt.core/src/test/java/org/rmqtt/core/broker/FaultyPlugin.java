@@ -276,6 +276,12 @@ final class FaultyPlugin
     }
 
     @Override
+    public void returned() {
+        delivery.add("returned");
+        at("Delivery.returned");
+    }
+
+    @Override
     public void load(Consumer<Message> sink) {
         sink.accept(at("RetainStore.load", MESSAGE));
     }

@@ -85,6 +85,7 @@ final class HookMatrix {
             row("Delivery.timeout", HookScenarios::consume, CONSUMED, "1 [DISCONNECTED]")
                     .invalid(null, Duration.ofSeconds(Long.MAX_VALUE)),
             harmless("Delivery.timedOut", HookScenarios::consume, CONSUMED),
+            harmless("Delivery.returned", HookScenarios::consumeAndReturn, "1 [timeout, returned]"),
             harmless("Delivery.end", HookScenarios::consume, CONSUMED),
             row("DeliveryInterceptor.onDeliver", HookScenarios::deliver, DELIVERED, WITHHELD)
                     .invalid(null, Optional.of(WILDCARD)),

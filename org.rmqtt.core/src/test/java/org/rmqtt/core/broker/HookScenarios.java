@@ -6,6 +6,7 @@ import static org.rmqtt.test.support.Await.until;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.PluginMonitor;
@@ -20,6 +21,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Auth;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
+import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
@@ -183,6 +185,15 @@ final class HookScenarios implements AutoCloseable {
 
     /** A consumer of a work queue gets a message, stays silent and disconnects. */
     Supplier<String> consume() {
+        return consume(client -> client.close(null));
+    }
+
+    /** The same with a DISCONNECT packet. */
+    Supplier<String> consumeAndReturn() {
+        return consume(client -> client.write(new Disconnect(ReasonCode.SUCCESS)));
+    }
+
+    private Supplier<String> consume(Consumer<SteppedClient> end) {
         SteppedClient client = connected(0);
         String filter = "$share/g/t" + clients;
         subscribe(client, filter, QoS.AT_LEAST_ONCE);
@@ -197,7 +208,7 @@ final class HookScenarios implements AutoCloseable {
             node.settle();
             node.elapse(100);
         }
-        client.close(null);
+        end.accept(client);
         node.settle();
         return () -> client.messages.size() + " " + plugin.delivery;
     }
