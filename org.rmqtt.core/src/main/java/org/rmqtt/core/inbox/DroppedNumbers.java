@@ -22,6 +22,7 @@ final class DroppedNumbers {
     /** As many numbers as a lane has items. */
     private static final int MAX_RECORDS = 512;
 
+    private static final int MAX_UNWRITTEN = 1024;
     private static final int RECORD_BYTES = 512;
 
     private final Inbox inbox;
@@ -29,6 +30,9 @@ final class DroppedNumbers {
 
     /** The numbers of the last record, if more may be added to it. */
     private final KeptCheckpointProto.Builder open = KeptCheckpointProto.newBuilder();
+
+    /** Dropped while the inbox was being recovered, and had no log. */
+    private final Deque<Long> unwritten = new ArrayDeque<>(0);
 
     private record Written(long record, long nanos) {}
 
@@ -54,6 +58,23 @@ final class DroppedNumbers {
         if (open.getRecentCount() == NUMBERS_PER_RECORD) {
             open.clear();
         }
+    }
+
+    /** The same while the inbox is being recovered. */
+    void addLater(long number) {
+        unwritten.add(number);
+        if (unwritten.size() > MAX_UNWRITTEN) {
+            unwritten.remove();
+            inbox.loop().countForgottenWindow();
+        }
+    }
+
+    /** The inbox has its log, and no newer message is in it yet. */
+    void recovered() {
+        if (inbox.log().mayCheckpoint()) {
+            unwritten.forEach(this::add);
+        }
+        unwritten.clear();
     }
 
     /** Drops a new or recovered record when its lifetime ends, or earlier if there are too many. */

@@ -102,7 +102,11 @@ public final class Inbox {
     /** Continues with recovered content, and returns what the session has to queue. */
     public RecoveredContent open(InboxLog newLog, InboxLoader loader) {
         open(newLog);
-        return loader.restore(this);
+        RecoveredContent content = loader.restore(this);
+        if (dropped != null) {
+            dropped.recovered();
+        }
+        return content;
     }
 
     void restored(long lastOrder, int packetId, long lastSentRecord, long entryBytes) {
@@ -363,10 +367,12 @@ public final class Inbox {
         return true;
     }
 
-    /** An entry is about to be settled without having been sent. The duplicate filter covers those that are delivered once. */
+    /** An entry is about to be settled without having been sent. After recovery, the duplicate filter covers those that are delivered once. */
     public void dropping(InboxEntry entry) {
         Message message = entry.message();
-        if (log != null
+        if (isRecovering && message.number() != 0) {
+            dropped().addLater(MessageNumbers.of(message, entry.share()));
+        } else if (log != null
                 && log.mayCheckpoint()
                 && message.number() != 0
                 && !MessageHeader.isOnce(message)

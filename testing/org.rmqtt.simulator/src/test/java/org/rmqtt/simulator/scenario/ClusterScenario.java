@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.simulator.kernel.SimLoop;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
@@ -108,6 +109,13 @@ abstract class ClusterScenario {
     /** Sends the PUBACK for a message on the client's current connection. */
     static void acknowledge(SimClient client, Publish message) {
         client.acknowledge(client.visits().get(client.visits().size() - 1), message.packetId(), ReasonCode.SUCCESS);
+    }
+
+    /** Stops or continues all session loops of a node. */
+    final void setStalled(long node, boolean isStalled) {
+        cluster.node(node).process().all().forEach(loop -> loop.unwrap(SimLoop.class)
+                .thread()
+                .setStalled(isStalled));
     }
 
     /** Shuts a node down gracefully. */

@@ -10,7 +10,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.simulator.kernel.SimLoop;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 
@@ -31,12 +30,6 @@ class FairPublishersTest extends ClusterScenario {
         SimClient client = persistent(id, 1);
         subscribe(client, filter, QoS.AT_LEAST_ONCE);
         client.disconnect();
-    }
-
-    private void setStalled(long node, boolean isStalled) {
-        cluster.node(node).process().all().forEach(loop -> loop.unwrap(SimLoop.class)
-                .thread()
-                .setStalled(isStalled));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -94,5 +95,45 @@ class QueueOverflowTest extends ClusterScenario {
         heal.run();
 
         expect(subscriber, "m1", "m2");
+    }
+
+    @Test
+    void norDoesOneThatWasDroppedWhileTheSessionWasBeingRecovered() {
+        create(1, SimCluster.Settings.of(5)).start().network().setSpikes(false);
+        SimClient subscriber =
+                new SimClient(cluster, "subscriber", false).withMaxQueued(2).withLatency(100);
+        connect(subscriber, 1);
+        subscribe(subscriber, "t", QoS.AT_LEAST_ONCE);
+        List<Long> copies =
+                List.copyOf(cluster.log().state().client("subscriber").inbox().copies());
+        long[] others = LongStream.rangeClosed(1, 5)
+                .filter(node -> !copies.contains(node))
+                .toArray();
+        SimClient publisher = new SimClient(cluster, "publisher", true).withLatency(100);
+        connect(publisher, others[1]);
+        subscribe(clean("other", others[0]), "other", QoS.AT_LEAST_ONCE);
+        publish(publisher, "other", "opens the lane");
+        settle();
+        subscriber.acknowledgeManually(message -> {});
+        copies.forEach(node -> setStalled(node, true));
+        cluster.network().cutLanes(others[0], others[1]);
+        subscriber.connect(cluster.node(others[0]));
+        cluster.scheduler().runFor(100);
+        IntStream.range(0, 3).forEach(i -> publisher.publish("t", "m" + i, QoS.AT_LEAST_ONCE));
+        cluster.scheduler().runFor(100);
+        copies.forEach(node -> setStalled(node, false));
+        until("the newer messages arrive", () -> subscriber.hasReceived("m2"));
+        cluster.scheduler().runFor(100);
+        assertThat(publisher.acknowledged()).hasSize(1);
+
+        cluster.node(others[0]).kill();
+        // the sender forwards again only after the next recovery
+        setStalled(others[1], true);
+        connect(subscriber, 1);
+        setStalled(others[1], false);
+        until("the publisher is acknowledged", publisher::isQuiet);
+        settle();
+
+        assertThat(subscriber.received()).containsOnly("m1", "m2");
     }
 }
