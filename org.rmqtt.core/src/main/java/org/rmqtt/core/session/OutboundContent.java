@@ -68,7 +68,10 @@ record OutboundContent(Outbound outbound) {
         window().restore(sent, content.lastPacketId());
         sent.forEach(outbound.memory()::sent);
         newer.forEach(queued -> queue().put(persisted(queued)));
-        queue().trim();
+        // a backlog is known only by its numbers, so its QoS 0 messages would push out acknowledged ones
+        if (!session().inbox().log().hasBacklog()) {
+            queue().trim();
+        }
         session().inbox().setQueueSize(queue().size(), queue().bytes());
         outbound.capacity().updateQuota();
         if (!queue().isEmpty()) {

@@ -42,11 +42,11 @@ class QueueOverflowTest extends ClusterScenario {
         expect(subscriber, "m5", "m6", "m7");
     }
 
-    @Test
-    void qos0MessagesThatAMoveHasLeftOnDiskDisplaceNoAcknowledgedOne() {
+    /** An offline subscriber on node 2, whose journal has an acknowledged message and one with QoS 0, and is not read. */
+    private SimClient withQos0OnDisk(int maxQueued) {
         create(1, new SimCluster.Settings(3, Duration.ofSeconds(5), 256 << 10, 256 << 20))
                 .start();
-        SimClient subscriber = new SimClient(cluster, "subscriber", false).withMaxQueued(2);
+        SimClient subscriber = new SimClient(cluster, "subscriber", false).withMaxQueued(maxQueued);
         connect(subscriber, 1);
         subscribe(subscriber, "t", QoS.AT_LEAST_ONCE);
         subscriber.disconnect();
@@ -60,8 +60,32 @@ class QueueOverflowTest extends ClusterScenario {
         subscriber.disconnect();
         settle();
         assertThat(subscriber.received()).isEmpty();
+        return subscriber;
+    }
 
-        publisher.publish("t", "second", QoS.AT_LEAST_ONCE);
+    @Test
+    void qos0MessagesInABacklogDisplaceNoAcknowledgedOneAtTheNextMove() {
+        SimClient subscriber = withQos0OnDisk(80);
+        SimClient publisher = clean("publisher", 1);
+        IntStream.range(1, 80)
+                .forEach(i ->
+                        publisher.publish(new SimClient.Published("t", "m" + i, QoS.AT_LEAST_ONCE, false, 20_000)));
+        until("the queue is full", publisher::isQuiet);
+        settle();
+        subscriber.connect(cluster.node(
+                cluster.log().state().client("subscriber").inbox().copies().contains(3L) ? 1 : 3));
+        cluster.scheduler().runFor(200);
+        cluster.node(2).process().setStalled("rmqtt-journal-read", false);
+
+        until("the last one arrives", () -> subscriber.hasReceived("m79"));
+        assertThat(subscriber.received()).startsWith("first");
+    }
+
+    @Test
+    void qos0MessagesThatAMoveHasLeftOnDiskDisplaceNoAcknowledgedOne() {
+        SimClient subscriber = withQos0OnDisk(2);
+
+        clean("publisher", 1).publish("t", "second", QoS.AT_LEAST_ONCE);
         settle();
         cluster.node(2).process().setStalled("rmqtt-journal-read", false);
         connect(subscriber, 2);
