@@ -20,8 +20,10 @@ class ClientTrustTest {
     @Test
     void aCertificateThatHasExpiredSinceItsFirstHandshakeIsRefused() throws CertificateException {
         Instant end = client.getCertificate().getNotAfter().toInstant();
+        // the CA was issued first with the same lifetime, so it may expire a second earlier
+        Instant caEnd = client.getRootCertificate().getNotAfter().toInstant();
 
-        assertThat(trust.check(chain, end)).hasSize(2);
+        assertThat(trust.check(chain, caEnd.isBefore(end) ? caEnd : end)).hasSize(2);
         assertThatThrownBy(() -> trust.check(chain, end.plusSeconds(1)))
                 .hasMessage("the client certificate expired at " + end);
     }
