@@ -1,6 +1,7 @@
 package org.rmqtt.core.broadcast;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -141,7 +142,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
                     terms,
                     inventory,
                     id -> known.computeIfAbsent(
-                            id, node -> new PeerNode.Known(new Announced(), new Inflow(host, node))));
+                            id, node -> new PeerNode.Known(new Announced(), new Inflow(host, node), new HashSet<>())));
             LOG.info("Node {} joined the broadcast cluster; peers: {}", host.id(), network.peers());
         } else {
             mesh.update(terms);

@@ -2,6 +2,7 @@ package org.rmqtt.core.broadcast;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -179,11 +180,12 @@ final class Inflow {
                 ticket));
     }
 
-    /** A client leaves: what the other node brings for it is sent on. */
-    CompletableFuture<Void> forward(String clientId, List<Command.Filter> filters) {
-        return CompletableFuture.runAsync(
+    /** A client leaves: what the other node brings for it is sent on. Returns the filters of that, as they are announced. */
+    CompletableFuture<List<String>> forward(String clientId, List<Command.Filter> filters) {
+        return CompletableFuture.supplyAsync(
                 () -> {
                     forwards = forwards == null ? delivery.indexes().newFilterIndex() : forwards;
+                    List<String> accepted = new ArrayList<>();
                     for (Command.Filter each : filters) {
                         if (forwardCount == MOST_FORWARDS) {
                             host.counters().add(Counter.HANDOVER_TIMEOUT);
@@ -192,14 +194,20 @@ final class Inflow {
                                             + " moved while that node was unreachable",
                                     clientId,
                                     node);
-                            return;
-                        } else if (!each.filter().isShared()) {
+                            break;
+                        }
+                        forwardCount = forwardCount + 1;
+                        accepted.add(
+                                each.filter().isShared()
+                                        ? each.filter().text()
+                                        : each.filter().filter());
+                        if (!each.filter().isShared()) {
                             forwards.putIfAbsent(each.filter().filter(), new HashMap<>(2));
                             forwards.get(each.filter().filter())
                                     .put(clientId, each.options().qos());
-                            forwardCount = forwardCount + 1;
                         }
                     }
+                    return accepted;
                 },
                 delivery.loop()::execute);
     }
@@ -209,12 +217,13 @@ final class Inflow {
         return forwardCount;
     }
 
-    /** The node has nothing more of the time when there were so many. */
-    void endForwards(int count) {
+    /** The node has nothing more of the time when there were so many. {@code then} runs unless there are more by now. */
+    void endForwards(int count, Runnable then) {
         delivery.loop().execute(() -> {
             if (count == forwardCount) {
                 forwards = null;
                 forwardCount = 0;
+                then.run();
             }
         });
     }

@@ -32,8 +32,17 @@ final class Inventory implements StateObserver {
     private volatile boolean isOn;
     private volatile long weight;
 
-    /** What is to be said to one node. */
-    record Reader(Untold<DemandProto> filters, Untold<PresenceProto> clients) {}
+    /**
+     * What is to be said to one node.
+     *
+     * @param held the filters that it is to keep without a subscriber here; guarded by the inventory
+     */
+    record Reader(Untold<DemandProto> filters, Untold<PresenceProto> clients, Set<String> held) {
+        private void tell(String filter, DemandProto demand) {
+            filters.add(
+                    filter, demand == DemandProto.NOBODY && held.contains(filter) ? DemandProto.SUBSCRIBERS : demand);
+        }
+    }
 
     private record Client(long epoch, PresenceProto presence) {}
 
@@ -86,9 +95,23 @@ final class Inventory implements StateObserver {
         readers.removeIf(each -> each.filters.hasEnded() || each == reader);
         readers.add(reader);
         reader.filters.begin(
+                reader.held.stream().collect(Collectors.toMap(filter -> filter, filter -> DemandProto.SUBSCRIBERS)));
+        reader.filters.begin(
                 filters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().told)));
         reader.clients.begin(clients.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().presence)));
+    }
+
+    /** A reader is not told of the end of these filters before {@link #release}. */
+    synchronized void hold(Reader reader, List<String> some) {
+        some.stream().filter(filters::containsKey).forEach(reader.held::add);
+    }
+
+    synchronized void release(Reader reader) {
+        reader.held.stream()
+                .filter(filter -> !filters.containsKey(filter))
+                .forEach(filter -> reader.filters.add(filter, DemandProto.NOBODY));
+        reader.held.clear();
     }
 
     /** Null if the client has no session here. */
@@ -244,7 +267,7 @@ final class Inventory implements StateObserver {
         weight += (filters.size() - size) * StateWeight.announcement(filter);
         demand.told = told(demand);
         if (demand.told != before) {
-            readers.forEach(reader -> reader.filters.add(filter, demand.told));
+            readers.forEach(reader -> reader.tell(filter, demand.told));
         }
     }
 }

@@ -44,6 +44,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
     final Inventory inventory;
     final ClientTurns turns;
     final SessionGiver giver;
+    final Flushes flushes = new Flushes(this);
     final TransferRate bulkRate;
     private final LongFunction<PeerNode.Known> known;
     private final Map<Long, PeerNode> peers = new ConcurrentSkipListMap<>();
@@ -143,22 +144,23 @@ final class Mesh implements PeerListener, BroadcastGroups {
         }
     }
 
+    /** Forwarding for a peer ends when it has heard from all nodes where the sessions are now, and has then sent its backlog. */
     private void endForwards(PeerNode peer) {
         int forwards = peer.inflow.forwards();
         if (forwards > 0 && peer.isQuick() && flushing.add(peer)) {
-            // others find out within a tick that it is back, and tell it where clients are now
-            host.thread()
-                    .schedule(
-                            () -> peer.ask(PeerNode.request(RequestProto.Kind.FLUSH))
-                                    .thenAccept(answer -> {
-                                        flushing.remove(peer);
-                                        if (answer != null
-                                                && !answer.getUnflushedList().contains(host.id())) {
-                                            peer.inflow.endForwards(forwards);
-                                        }
-                                    }),
-                            2 * TICK_MILLIS,
-                            TimeUnit.MILLISECONDS);
+            flushes.next()
+                    .thenCompose(missed ->
+                            missed.values().stream().allMatch(nodes -> nodes != null && !nodes.contains(peer.id))
+                                    ? peer.ask(PeerNode.request(RequestProto.Kind.FLUSH))
+                                    : CompletableFuture.completedFuture(null))
+                    .whenCompleteAsync(
+                            (answer, failure) -> {
+                                flushing.remove(peer);
+                                if (answer != null && !answer.getUnflushedList().contains(host.id())) {
+                                    peer.endForwards(forwards);
+                                }
+                            },
+                            host.thread());
         }
     }
 
@@ -168,11 +170,11 @@ final class Mesh implements PeerListener, BroadcastGroups {
                 .withTimeout(peer.announcer.told(), null, PeerNode.PATIENCE_MILLIS - peer.announcer.waitedMillis())));
     }
 
-    /** Completes when the nodes that answer have all that was routed here until now, with the others. */
+    /** Completes when the nodes that answer have all that was announced and routed here until now, with the others. */
     CompletableFuture<List<Long>> flush() {
         return OwnNode.all(peers().map(peer -> host.env()
                         .withTimeout(
-                                peer.isQuick() ? peer.link().flush() : CompletableFuture.completedFuture(false),
+                                peer.isQuick() ? peer.flush() : CompletableFuture.completedFuture(false),
                                 false,
                                 terms.downTimeout().toMillis() / 2)
                         .thenApply(isDone -> isDone ? null : peer.id)))

@@ -28,6 +28,7 @@ import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.flow.LossDetector;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
@@ -125,19 +126,14 @@ final class PeerLink extends InnerConnection {
     }
 
     /** Changes what it subscribes to. If that is refused it closes, and the next one finds out what is missing. */
-    CompletableFuture<Void> change(List<String> added, List<String> removed) {
+    CompletableFuture<Void> change(List<Command.Filter> added, List<String> removed) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         onLoop(() -> {
             List<Command> commands = new ArrayList<>(2);
             Session own = session();
             if (isConnected() && !added.isEmpty()) {
                 commands.add(new Command.Subscribe(
-                        host.services().node(),
-                        own.clientId(),
-                        own.epoch(),
-                        own.nextCommandNumber(),
-                        added.stream().map(PeerLink::filter).toList(),
-                        false));
+                        host.services().node(), own.clientId(), own.epoch(), own.nextCommandNumber(), added, false));
             }
             if (isConnected() && !removed.isEmpty()) {
                 commands.add(new Command.Unsubscribe(
@@ -153,11 +149,13 @@ final class PeerLink extends InnerConnection {
         return done;
     }
 
-    private static Command.Filter filter(String text) {
+    /** The subscription for a filter of the peer; only a shared one can be on {@linkplain SharedGroup#STANDBY standby}. */
+    static Command.Filter filter(String text, boolean isStandby) {
         return isGroup(text)
                 ? new Command.Filter(
                         TopicFilter.parse(text).orElseThrow(),
-                        new SubscriptionOptions(QoS.AT_LEAST_ONCE, false, false, 2, mark(text)))
+                        new SubscriptionOptions(
+                                QoS.AT_LEAST_ONCE, false, false, isStandby ? SharedGroup.STANDBY : 2, mark(text)))
                 : new Command.Filter(
                         new TopicFilter(text, TopicFilter.Kind.PLAIN, null, 0, text),
                         SubscriptionOptions.of(QoS.AT_LEAST_ONCE));

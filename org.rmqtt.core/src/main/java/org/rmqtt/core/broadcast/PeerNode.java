@@ -3,6 +3,7 @@ package org.rmqtt.core.broadcast;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,8 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
+import org.rmqtt.core.routing.SharedGroup;
+import org.rmqtt.state.Command;
 import org.rmqtt.state.InnerIds;
 import org.rmqtt.wire.AnnouncementProto;
 import org.rmqtt.wire.DemandProto;
@@ -41,7 +44,7 @@ final class PeerNode {
     private static final Logger LOG = LoggerFactory.getLogger(PeerNode.class);
 
     /** What a process knows of a node beyond the life of the plug-in. */
-    record Known(Announced announced, Inflow inflow) {}
+    record Known(Announced announced, Inflow inflow, Set<String> forwardedFilters) {}
 
     final long id;
     final Announced announced;
@@ -58,8 +61,8 @@ final class PeerNode {
     private final Inventory.Reader untold;
     private final Untold<Boolean> retained;
 
-    /** Null while the link opens. */
-    private Set<String> subscribed;
+    /** The filters of the link, each with whether it is on standby; null while the link opens. */
+    private Map<String, Boolean> subscribed;
 
     private CompletableFuture<Void> opening;
     private volatile PeerLink link;
@@ -85,7 +88,8 @@ final class PeerNode {
         inflow = known.inflow;
         announcer = new Teller(host.env(), host.thread(), this::hasNews, this::announce);
         retainer = new Teller(host.env(), host.thread(), this::hasRetained, this::retain);
-        untold = new Inventory.Reader(new Untold<>(announcer::wake), new Untold<>(announcer::wake));
+        untold = new Inventory.Reader(
+                new Untold<>(announcer::wake), new Untold<>(announcer::wake), known.forwardedFilters);
         retained = new Untold<>(retainer::wake);
         open();
     }
@@ -308,6 +312,19 @@ final class PeerNode {
                 });
     }
 
+    // ---- sessions that have moved without its knowledge
+
+    /** A session leaves, and the peer may not know its new node: the peer's messages for it continue to come here, and are forwarded. */
+    CompletableFuture<Void> forward(Command.Import session) {
+        return inflow.forward(session.clientId(), session.filters())
+                .thenAccept(filters -> mesh.inventory.hold(untold, filters));
+    }
+
+    /** The peer knows the new nodes of so many subscriptions, and its backlog for them has arrived. */
+    void endForwards(int count) {
+        inflow.endForwards(count, () -> mesh.inventory.release(untold));
+    }
+
     // ---- the queue for it
 
     /** Connects to the queue, also in the place of a connection with other terms. */
@@ -322,16 +339,27 @@ final class PeerNode {
                             if (link != next || stored == null) {
                                 return CompletableFuture.completedFuture(null);
                             }
-                            subscribed = new HashSet<>(OwnNode.filters(stored));
+                            subscribed = new HashMap<>();
+                            for (Command.Filter each : stored.filters()) {
+                                subscribed.put(
+                                        each.filter().text(), each.options().retainHandling() == SharedGroup.STANDBY);
+                            }
                             if (!announced.hasSpoken()) {
-                                subscribed.forEach(filter -> announced.put(filter, DemandProto.SUBSCRIBERS));
+                                subscribed.keySet().forEach(filter -> announced.put(filter, DemandProto.SUBSCRIBERS));
                             }
                             next.flow(isUp);
-                            Set<String> all = new HashSet<>(subscribed);
+                            Set<String> all = new HashSet<>(subscribed.keySet());
                             all.addAll(announced.filters.keySet());
                             return subscribe(all);
                         },
                         host.thread());
+    }
+
+    /** Whether the peer has received the announcements and the messages until now. */
+    CompletableFuture<Boolean> flush() {
+        return announcer
+                .told()
+                .thenCompose(told -> isFailing ? CompletableFuture.completedFuture(false) : link.flush());
     }
 
     /** Done when the queue is open. */
@@ -344,14 +372,17 @@ final class PeerNode {
         if (subscribed == null) {
             return opening();
         }
-        List<String> added = new ArrayList<>();
+        List<Command.Filter> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         for (String filter : filters) {
-            boolean wants = announced.filters.containsKey(filter)
-                    && (!PeerLink.isGroup(filter) || hasConnectedMembers(filter) || !mesh.hasConnectedMembers(filter));
-            if (wants && subscribed.add(filter)) {
-                added.add(filter);
-            } else if (!wants && subscribed.remove(filter)) {
+            if (announced.filters.containsKey(filter)) {
+                // not unsubscribed: the group would be empty for a moment after its connected members leave
+                Boolean isStandby =
+                        PeerLink.isGroup(filter) && !hasConnectedMembers(filter) && mesh.hasConnectedMembers(filter);
+                if (!isStandby.equals(subscribed.put(filter, isStandby))) {
+                    added.add(PeerLink.filter(filter, isStandby));
+                }
+            } else if (subscribed.remove(filter) != null) {
                 removed.add(filter);
             }
         }

@@ -191,7 +191,7 @@ final class SessionGiver {
         Session session = leaving.session;
         return OwnNode.all(mesh.peers()
                         .filter(peer -> unflushed.contains(peer.id))
-                        .map(peer -> peer.inflow.forward(session.clientId(), leaving.described.filters())))
+                        .map(peer -> peer.forward(leaving.described)))
                 .thenCompose(noted -> host.<SessionContent>behindMessages(
                         session.loop(), done -> session.transfer().copy(done::complete)))
                 .thenComposeAsync(

@@ -56,7 +56,6 @@ final class SessionTaker implements SessionFetcher {
     private final Mesh mesh;
     private final OwnNode host;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
-    private final Flushes flushes;
     private int underWay;
 
     private record Offer(PeerNode peer, ResponseProto answer) {}
@@ -72,7 +71,6 @@ final class SessionTaker implements SessionFetcher {
     SessionTaker(Mesh mesh) {
         this.mesh = mesh;
         this.host = mesh.host;
-        this.flushes = new Flushes(mesh);
     }
 
     /** Tells the messages that a content does not have. */
@@ -252,7 +250,7 @@ final class SessionTaker implements SessionFetcher {
         }
 
         private CompletableFuture<?> flush() {
-            return flushes.next().thenAccept(missed -> {
+            return mesh.flushes.next().thenAccept(missed -> {
                 mesh.peers()
                         .map(peer -> peer.id)
                         .filter(node -> missed.get(node) == null

@@ -169,7 +169,23 @@ public final class SharedDelivery {
             for (SharedGroup group : routes.groups()) {
                 SharedGroup.Member[] members = group.members();
                 if (members.length > 0 && which.test(members[0].filter())) {
-                    return pickAgain(message, group.preferring(CLIENTS), waiting, 0);
+                    SharedGroup.Member member = pick(message, group.preferring(CLIENTS));
+                    if (member == null) {
+                        return false;
+                    }
+                    if (InnerIds.peerOfLink(member.clientId()) < 0) {
+                        hand(message, member, waiting, 0);
+                    } else {
+                        // it may have been in that queue before, whose duplicate filter would drop it
+                        Message renumbered = message.withNumber(MessageNumbers.inOwnRow(message.number()));
+                        delivery.persistence()
+                                .aside(
+                                        renumbered,
+                                        waiting::add,
+                                        waiting::settle,
+                                        () -> hand(renumbered, member, waiting, 0));
+                    }
+                    return true;
                 }
             }
         }

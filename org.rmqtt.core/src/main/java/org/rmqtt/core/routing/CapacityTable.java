@@ -135,9 +135,8 @@ public final class CapacityTable {
                 && subscription.options().qos() != QoS.AT_MOST_ONCE;
     }
 
-    /** For a group that has a full member. */
     private boolean rejects(SharedGroup group, boolean avoidsFull) {
-        return !group.readsQueue()
-                && (!avoidsFull || Arrays.stream(group.members()).allMatch(this::isFull));
+        Stream<SharedGroup.Member> members = Arrays.stream(group.members());
+        return !group.readsQueue() && (avoidsFull ? members.allMatch(this::isFull) : members.anyMatch(this::isFull));
     }
 }

@@ -15,11 +15,21 @@ import org.rmqtt.state.InnerIds;
 
 /** The members of one shared group of one filter, on all nodes. One thread writes; readers see an unchanging array. */
 public final class SharedGroup {
+    /**
+     * The Retain Handling, which means nothing else in a shared subscription, that puts the queue for a broadcast peer on standby: it is a
+     * member only while the group has no other one.
+     */
+    public static final int STANDBY = 1;
+
     private static final Member[] NOBODY = {};
 
     private final String name;
     private final AtomicInteger cursor = new AtomicInteger();
     private volatile StickyAssignments sticky;
+
+    /** Includes those on standby. */
+    private volatile Member[] all = NOBODY;
+
     private volatile Member[] members = NOBODY;
     private volatile Part part;
     private volatile boolean readsQueue;
@@ -64,6 +74,10 @@ public final class SharedGroup {
         @Override
         public boolean isOnline() {
             return local == null ? client.isOnline() : local.client().isOnline();
+        }
+
+        private boolean isStandby() {
+            return options.retainHandling() == STANDBY && InnerIds.peerOfLink(clientId()) > 0;
         }
 
         /** Whether it has room for a message, as far as this node knows. */
@@ -122,7 +136,7 @@ public final class SharedGroup {
 
     /** The member that has this client identifier, or null. */
     public Member member(String clientId) {
-        for (Member member : members) {
+        for (Member member : all) {
             if (member.clientId().equals(clientId)) {
                 return member;
             }
@@ -132,6 +146,11 @@ public final class SharedGroup {
 
     /** A member that is somebody else than a client of this node, one with a connection if there is any; or null. */
     public Member otherThan(LocalClient client) {
+        Member other = otherThan(client, members);
+        return other == null ? otherThan(client, all) : other;
+    }
+
+    private static Member otherThan(LocalClient client, Member[] members) {
         Member other = null;
         for (Member member : members) {
             boolean same = member.local() != null && member.local().client() == client;
@@ -144,34 +163,42 @@ public final class SharedGroup {
 
     void put(Member member) {
         readsQueue = readsQueue || isQueue(member.clientId());
-        Member[] old = members;
+        Member[] old = all;
         for (int i = 0; i < old.length; i++) {
             if (old[i].clientId().equals(member.clientId())) {
                 Member[] changed = old.clone();
                 changed[i] = member;
-                members = changed;
+                set(changed);
                 return;
             }
         }
         Member[] grown = Arrays.copyOf(old, old.length + 1);
         grown[old.length] = member;
-        members = grown;
+        set(grown);
     }
 
     void remove(String clientId) {
-        Member[] old = members;
+        Member[] old = all;
         for (int i = 0; i < old.length; i++) {
             if (old[i].clientId().equals(clientId)) {
                 Member[] shrunk = new Member[old.length - 1];
                 System.arraycopy(old, 0, shrunk, 0, i);
                 System.arraycopy(old, i + 1, shrunk, i, shrunk.length - i);
-                members = shrunk;
+                set(shrunk);
                 if (isQueue(clientId)) {
                     readsQueue = Arrays.stream(shrunk).map(Member::clientId).anyMatch(SharedGroup::isQueue);
                 }
                 return;
             }
         }
+    }
+
+    private void set(Member[] next) {
+        all = next;
+        long standby = Arrays.stream(next).filter(Member::isStandby).count();
+        members = standby == 0 || standby == next.length
+                ? next
+                : Arrays.stream(next).filter(member -> !member.isStandby()).toArray(Member[]::new);
     }
 
     boolean isEmpty() {
@@ -184,7 +211,7 @@ public final class SharedGroup {
         Member[] now = members;
         if (known == null || known.of != now) {
             SharedGroup some = new SharedGroup(name);
-            some.members = Arrays.stream(now).filter(chosen).toArray(Member[]::new);
+            some.set(Arrays.stream(now).filter(chosen).toArray(Member[]::new));
             known = new Part(now, some.isEmpty() || some.members.length == now.length ? this : some);
             part = known;
         }

@@ -3,8 +3,11 @@ package org.rmqtt.simulator.scenario;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +31,12 @@ abstract class BroadcastScenario extends ClusterScenario {
     /** Whether frames are lost without notice. */
     boolean dropsFrames;
 
+    /** The pairs of nodes between which requests wait, each with the end of that wait. Frames still pass. */
+    private final Map<Set<Long>, CompletableFuture<Void>> delays = new HashMap<>();
+
+    /** The pairs of nodes that cannot reach each other. */
+    private final Set<Set<Long>> partitions = new HashSet<>();
+
     /** Starts a broadcast cluster of three nodes. */
     final void startBroadcast(long seed) {
         create(seed, SimCluster.Settings.of(3)).nodes().forEach(SimNode::startStandalone);
@@ -39,6 +48,24 @@ abstract class BroadcastScenario extends ClusterScenario {
                 .allMatch(node -> broadcast(node).gauges().get("cluster.nodes") == 3));
     }
 
+    final void delayRequests(long one, long other) {
+        delays.put(Set.of(one, other), new CompletableFuture<>());
+    }
+
+    final void releaseRequests(long one, long other) {
+        delays.remove(Set.of(one, other)).complete(null);
+    }
+
+    final void partition(long one, long other) {
+        partitions.add(Set.of(one, other));
+    }
+
+    final void heal(long one, long other) {
+        partitions.remove(Set.of(one, other));
+        ports.get(one).reconnect(other);
+        ports.get(other).reconnect(one);
+    }
+
     final void leave(long node) {
         broadcast(node).leave();
         ports.remove(node);
@@ -48,7 +75,7 @@ abstract class BroadcastScenario extends ClusterScenario {
         return broker(node).broadcast();
     }
 
-    /** The network of the broadcast plug-in on one node: reliable between the nodes that have not left. */
+    /** The network of the broadcast plug-in on one node: reliable unless the scenario says otherwise. */
     private final class Port implements PeerNetwork {
         private final long id;
         private final SimExecutor thread;
@@ -62,7 +89,7 @@ abstract class BroadcastScenario extends ClusterScenario {
 
         private boolean deliver(long node, Consumer<Port> arrival) {
             Port other = ports.get(node);
-            if (other == null || ports.get(id) != this) {
+            if (other == null || ports.get(id) != this || partitions.contains(Set.of(id, node))) {
                 return false;
             }
             other.thread.execute(() -> arrival.accept(other));
@@ -99,6 +126,10 @@ abstract class BroadcastScenario extends ClusterScenario {
 
         @Override
         public CompletionStage<byte[]> ask(long node, String subject, byte[] question) {
+            CompletableFuture<Void> delay = delays.get(Set.of(id, node));
+            if (delay != null) {
+                return delay.thenCompose(released -> ask(node, subject, question));
+            }
             CompletableFuture<Port> arrived = new CompletableFuture<>();
             if (!deliver(node, arrived::complete)) {
                 arrived.completeExceptionally(new IOException("node " + node + " is unreachable"));
