@@ -22,6 +22,7 @@ data:
     listener.tcp.external.max_inflight = 64
     listener.tcp.external.max_mqueue_len = 100_000
     listener.tcp.external.message_expiry_interval = "0"
+    listener.tcp.external.message_retry_interval = "0"
     http.laddr = "0.0.0.0:6060"
     plugins.dir = "plugins/"
     plugins.default_startups = ["rmqtt-cluster-raft", "rmqtt-http-api"]

@@ -26,6 +26,9 @@ data:
     listener.{{ $kind }}.external.max_inflight = 64
     listener.{{ $kind }}.external.max_mqueue_len = 100_000
     listener.{{ $kind }}.external.message_expiry_interval = "0"
+    {{- if not (regexMatch "(?m)^[^#\\n]*message_retry_interval" (default "" $.Values.config)) }}
+    listener.{{ $kind }}.external.message_retry_interval = "0"
+    {{- end }}
     {{- end }}
     {{- if .Values.tls.secretName }}
     listener.tls.external.cert = "/etc/rmqtt-tls/tls.crt"

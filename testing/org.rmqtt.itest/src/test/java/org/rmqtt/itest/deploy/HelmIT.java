@@ -98,6 +98,13 @@ class HelmIT {
     }
 
     @Test
+    void messagesAreNotResentUnlessTheConfigurationSaysSo() throws Exception {
+        assertThat(run("helm template CHART")).contains("listener.tcp.external.message_retry_interval = \"0\"");
+        assertThat(run("helm template CHART --set config=listener.tcp.external.message_retry_interval='5s'"))
+                .containsOnlyOnce("message_retry_interval");
+    }
+
+    @Test
     void theWorkflowsPassActionlint() throws Exception {
         List<String> line = new ArrayList<>(List.of(command("actionlint").get(0)));
         try (Stream<Path> workflows = Files.list(BrokerProcess.root().resolve(".github/workflows"))) {
