@@ -54,9 +54,10 @@ final class ConnAckProperties {
         if (expiry != connect.properties().number(Property.SESSION_EXPIRY_INTERVAL, 0)) {
             properties.set(Property.SESSION_EXPIRY_INTERVAL, expiry);
         }
+        // Paho Java reads a signed number, and cannot publish if it is negative
         properties.set(
                 Property.RECEIVE_MAXIMUM,
-                Math.min(65_535, info.connection().policy().delivery().maxInflight()));
+                Math.min(Short.MAX_VALUE, info.connection().policy().delivery().maxInflight()));
         if (limits.maxQos() != QoS.EXACTLY_ONCE) {
             properties.set(Property.MAXIMUM_QOS, limits.maxQos().value());
         }

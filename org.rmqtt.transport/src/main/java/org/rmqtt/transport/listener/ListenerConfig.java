@@ -291,7 +291,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "max_inflight",
             description = "Maximum number of unacknowledged QoS 1 and 2 messages in flight to one client. It is also "
-                    + "the Receive Maximum in CONNACK. The shipped configuration sets 64.")
+                    + "the Receive Maximum in CONNACK, up to 32767. The shipped configuration sets 64.")
     @Takes(from = "1", to = "65535", change = NEW)
     int max__inflight() default 16;
 

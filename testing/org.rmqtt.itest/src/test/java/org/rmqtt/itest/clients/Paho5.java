@@ -25,7 +25,11 @@ final class Paho5 implements LibraryClient, MqttCallback {
     private final String willTopic;
 
     Paho5(String clientId, String willTopic) throws MqttException {
-        this.client = new MqttClient("tcp://127.0.0.1:" + CommonBroker.port(), clientId, new MemoryPersistence());
+        this(CommonBroker.port(), clientId, willTopic);
+    }
+
+    Paho5(int port, String clientId, String willTopic) throws MqttException {
+        this.client = new MqttClient("tcp://127.0.0.1:" + port, clientId, new MemoryPersistence());
         this.client.setCallback(this);
         this.client.setTimeToWait(PATIENCE_SECONDS * 1000L);
         this.willTopic = willTopic;
