@@ -46,8 +46,8 @@ class Stream:
         got = await self.read()
         assert got == (first, body), (hex(got[0]), got[1][:40], "is not", hex(first), body[:40])
 
-    async def connect(self, name, flags=2, present=0, will=b""):
-        self.send(0x10, text("MQTT") + bytes([4, flags, 0, 0]) + text(name) + will)
+    async def connect(self, name, flags=2, present=0, will=b"", keep_alive=0):
+        self.send(0x10, text("MQTT") + bytes([4, flags, 0, keep_alive]) + text(name) + will)
         await self.expect(0x20, bytes([present, 0]))
 
     async def subscribe(self, topic, qos):
@@ -183,6 +183,19 @@ async def vanishing():
     async with dial() as (quic, first):
         await first.connect("vanishing", flags=6, will=text("will") + text("gone"))
         quic.transmit = lambda: None
+
+
+async def patient():
+    """The wills of clients without Keep Alive show that the idle timeout has passed twice."""
+    async with dial() as (_, first):
+        await first.connect("patient", keep_alive=200)
+        async with dial() as (_, watcher):
+            await watcher.connect("clock", keep_alive=200)
+            await watcher.subscribe("will", 0)
+            for _ in range(2):
+                await vanishing()
+                await watcher.expect(0x30, text("will") + b"gone")
+        await first.ping()
 
 
 async def paused():

@@ -110,7 +110,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
 
     private void secure() {
         if (channel instanceof QuicLink link) {
-            link.whenSecure(this::onSecure, this::onRefused);
+            link.whenSecure(settings.policy().keepAlive().backoff(), this::onSecure, this::onRefused);
         } else if (certificates == null) {
             upgrade();
         } else {

@@ -483,8 +483,9 @@ import org.rmqtt.api.config.Takes;
     /** When a silent QUIC connection ends. */
     @AttributeDefinition(
             name = "idle_timeout",
-            description = "Idle timeout of a quic listener: a connection on which nothing is received for this long "
-                    + "is closed. Changing it closes the existing connections.")
+            description =
+                    "Idle timeout of a quic listener: a connection on which nothing is received for this long "
+                            + "is closed, unless its Keep Alive timeout is longer. Changing it closes the existing connections.")
     @Takes(value = Takes.Form.DURATION, from = "1s", to = "1d", change = ANEW)
     String idle__timeout() default "90s";
 }

@@ -41,10 +41,10 @@ final class QuicClient extends ChannelInboundHandlerAdapter {
     /** The only stream that is read, or -1: the first one until CONNECT is there, then one that is amid a large packet. */
     private int reading;
 
-    QuicClient(QuicChannel channel) {
+    QuicClient(QuicChannel channel, IdleTimer idleTimer) {
         this.channel = channel;
 
-        link = new QuicLink(this, channel.localSocketAddress(), channel.remoteSocketAddress());
+        link = new QuicLink(this, idleTimer, channel.localSocketAddress(), channel.remoteSocketAddress());
         channel.closeFuture().addListener(closed -> onLoop(this::onClosed));
     }
 

@@ -32,6 +32,7 @@ public final class QuicLink extends AbstractChannel implements StreamChooser.Sou
 
     private final ChannelConfig config = new DefaultChannelConfig(this);
     private final QuicClient client;
+    private final IdleTimer idleTimer;
     private final SocketAddress local;
     private final SocketAddress remote;
     private final PacketStreams streams = new PacketStreams();
@@ -43,14 +44,16 @@ public final class QuicLink extends AbstractChannel implements StreamChooser.Sou
     private volatile boolean hasEnded;
 
     // confined to the loop of this channel
+    private StreamChooser chooser = streams;
     private boolean isSecure;
     private boolean hasToldEnd;
 
     private record Piece(int stream, int packets, ByteBuf bytes) {}
 
-    QuicLink(QuicClient client, SocketAddress local, SocketAddress remote) {
+    QuicLink(QuicClient client, IdleTimer idleTimer, SocketAddress local, SocketAddress remote) {
         super(null);
         this.client = client;
+        this.idleTimer = idleTimer;
         this.local = local;
         this.remote = remote;
     }
@@ -58,10 +61,12 @@ public final class QuicLink extends AbstractChannel implements StreamChooser.Sou
     /**
      * Waits for the handshake; nothing is read before.
      *
+     * @param keepAliveBackoff the listener's {@code keepalive_backoff}
      * @param next gets the client's certificates, and adds the handlers
      * @param refused gets the reason if the handshake fails
      */
-    public void whenSecure(Consumer<List<X509Certificate>> next, Consumer<String> refused) {
+    public void whenSecure(double keepAliveBackoff, Consumer<List<X509Certificate>> next, Consumer<String> refused) {
+        chooser = new KeepAliveObserver(streams, idleTimer, keepAliveBackoff);
         client.handshake()
                 .whenCompleteAsync(
                         (certificate, failure) -> {
@@ -79,7 +84,7 @@ public final class QuicLink extends AbstractChannel implements StreamChooser.Sou
 
     @Override
     public StreamChooser streams() {
-        return streams;
+        return chooser;
     }
 
     // ---- the loop of the socket calls

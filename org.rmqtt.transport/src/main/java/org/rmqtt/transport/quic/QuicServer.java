@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rmqtt.api.tls.CaBundle;
@@ -51,7 +50,6 @@ public final class QuicServer {
                                 ? null
                                 : (QuicSslEngine) certificates.get().context().newEngine(channel.alloc()))
                         .tokenHandler(new AddressTokens(System::nanoTime))
-                        .maxIdleTimeout(idleTimeout.toMillis(), TimeUnit.MILLISECONDS)
                         .activeMigration(true)
                         .activeConnectionIdLimit(MOST_PATHS)
                         .initialMaxStreamsBidirectional(PacketStreams.MOST)
@@ -61,7 +59,9 @@ public final class QuicServer {
                         .handler(new ChannelInitializer<QuicChannel>() {
                             @Override
                             protected void initChannel(QuicChannel channel) {
-                                QuicClient client = new QuicClient(channel);
+                                IdleTimer idleTimer = new IdleTimer(idleTimeout);
+                                idleTimer.watch(channel);
+                                QuicClient client = new QuicClient(channel, idleTimer);
                                 channel.pipeline().addLast(client);
                                 connections.add(channel);
                                 channel.closeFuture().addListener(closed -> {

@@ -100,10 +100,10 @@ class QuicIT {
     }
 
     @Test
-    void aSilentClientIsGoneAfterTheIdleTimeout() throws Exception {
+    void theIdleTimeoutClosesASilentClientUnlessItsKeepAliveIsLonger() throws Exception {
         try (Client watcher = Client.clean("watcher", broker.port())) {
             watcher.subscribe("will", 0);
-            theClientSeesWhatItExpects("vanishing", "short");
+            theClientSeesWhatItExpects("patient", "short");
             assertThat(watcher.next()).isEqualTo("will=gone");
         }
     }
