@@ -41,7 +41,17 @@ class InitIT {
             assertThat(Tools.run(directory, "sh", "-c", publish)).contains("received PUBACK");
             assertThat(Tools.run(directory, "sh", "-c", publish.replace("-P ", "-P x") + " || true"))
                     .contains("Connection Refused");
+            retainsTheDeviceListOfALargeZigbeeNetwork(publish);
             assertThat(broker.output()).doesNotContain("WARN", "ERROR");
         }
+    }
+
+    /** Mosquitto 2.1 accepts packets of up to 2,000,000 bytes. */
+    private void retainsTheDeviceListOfALargeZigbeeNetwork(String publish) throws Exception {
+        Files.write(directory.resolve("devices"), new byte[2_000_000]);
+        Tools.run(directory, "sh", "-c", publish.replace("-m hi", "-r -f devices"));
+        String subscribe =
+                publish.replace("mosquitto_pub", "exec mosquitto_sub").replace("-m hi", "-C 1 -F size=%l");
+        assertThat(Tools.run(directory, "sh", "-c", subscribe)).contains("size=2000000");
     }
 }

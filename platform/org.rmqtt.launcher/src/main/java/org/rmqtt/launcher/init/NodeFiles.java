@@ -59,6 +59,12 @@ final class NodeFiles {
                 storage.disk.max_size = "10GB"
                 """);
         files.put(
+                "plugins/rmqtt-retainer.toml",
+                """
+                # A larger message is delivered but not retained. Raise it together with max_packet_size.
+                max_payload_size = "2MB"
+                """);
+        files.put(
                 "plugins/rmqtt-web-hook.toml",
                 """
                 # Where alarms go. Use a URL that notifies somebody; see docs/guides/monitoring.md.
@@ -108,6 +114,8 @@ final class NodeFiles {
                 listener.defaults.message_expiry_interval = "0"
                 # No resends to a connected MQTT 3 client, which would get duplicates if it acknowledges late.
                 listener.defaults.message_retry_interval = "0"
+                # A larger packet disconnects its sender. plugins/rmqtt-retainer.toml has the limit for retained messages.
+                listener.defaults.max_packet_size = "2MB"
                 # Raise these for busy publishers, or for many clients behind one address.
                 listener.defaults.max_publishes_per_second = 1000
                 listener.defaults.max_connections_per_address = 1000
