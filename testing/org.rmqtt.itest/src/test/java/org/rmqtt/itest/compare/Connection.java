@@ -2,6 +2,7 @@ package org.rmqtt.itest.compare;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Queue;
@@ -54,6 +55,10 @@ final class Connection {
         pingIntervalNanos = TimeUnit.SECONDS.toNanos(keepAliveSeconds) / 2;
     }
 
+    void readTimeout(Duration timeout) throws IOException {
+        socket.setSoTimeout((int) Math.max(1, timeout.toMillis()));
+    }
+
     /** Does not wait for SUBACK. */
     void sendSubscribe(String filter, int qos) throws IOException {
         Body body = new Body().number(nextId());
@@ -63,6 +68,10 @@ final class Connection {
 
     void subscribe(String filter, int qos) throws IOException {
         sendSubscribe(filter, qos);
+        awaitSubAcks();
+    }
+
+    void awaitSubAcks() throws IOException {
         readUntil(() -> pendingSubscribes == 0);
     }
 

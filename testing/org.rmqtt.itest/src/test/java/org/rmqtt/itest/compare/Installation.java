@@ -63,6 +63,10 @@ final class Installation {
                     case INIT -> runInit(build);
                     case IMPORTED -> runImport(build);
                 };
+        if (build.hasInit()) {
+            // a client with a short Keep Alive must survive a pause of the machine
+            Files.writeString(file, "listener.defaults.keepalive_backoff = 10.0\n" + Files.readString(file));
+        }
         return Server.broker(directory, List.of(build.command("-f", file.toString(), "--data-dir", "data/1")));
     }
 

@@ -22,11 +22,12 @@ final class Outcome {
         /** Missing or false ones. */
         WILLS,
         DISCONNECTS,
-        /** A client has timed out, or has had idle workers beside a backlog. */
+        /** A client has timed out. */
         STALLS
     }
 
     private final BitSet received = new BitSet();
+    private final BitSet excused = new BitSet();
     private final Map<Defect, Integer> defects = new EnumMap<>(Defect.class);
     private final List<String> errors = new ArrayList<>();
     private int expected;
@@ -39,6 +40,12 @@ final class Outcome {
         expected += messages;
     }
 
+    /** A message that has not been received yet may be lost. It no longer counts, even if it arrives. */
+    synchronized void excuse(int number) {
+        excused.set(number);
+        expected--;
+    }
+
     synchronized void expectWill() {
         expectedWills++;
     }
@@ -48,6 +55,9 @@ final class Outcome {
     }
 
     synchronized void received(int number) {
+        if (excused.get(number)) {
+            return;
+        }
         if (!received.get(number) && number < received.length()) {
             add(Defect.REORDERED);
         }

@@ -86,9 +86,16 @@ final class Publishers {
         startWorker(trial, trial.connectLocally("service"), REQUESTS, request -> "response/" + request);
         Connection caller = trial.connect("caller");
         for (int request = 0; request < REQUESTS; request++) {
+            long sentNanos = System.nanoTime();
             caller.sendSubscribe(trial.topic("response/" + request), qos);
             caller.publish(trial.dataTopic(), qos, trial.workload.payload(request));
-            trial.count(caller.take());
+            caller.awaitSubAcks();
+            if (Trial.mayHaveOvertaken(sentNanos)) {
+                trial.outcome.excuse(request);
+            }
+            while (trial.outcome.missing() >= REQUESTS - request) {
+                trial.count(caller.take());
+            }
         }
         trial.consumeRest(caller);
     }

@@ -38,27 +38,31 @@ final class RetainedSnapshot {
             String marker = trial.topic("marker" + read);
             Connection tool = trial.connect("tool" + read);
             tool.subscribe(marker, qos);
+            long sentNanos = System.nanoTime();
             if (read % 2 == 0) {
                 tool.subscribe("site/+/alarm", qos);
             } else {
                 tool.sendSubscribe("site/+/alarm", qos);
             }
             tool.publish(marker, qos, "end");
-            readSnapshot(trial.outcome, tool, read * ALARMS);
+            readSnapshot(trial.outcome, tool, read * ALARMS, sentNanos);
             tool.disconnect();
         }
     }
 
-    private static void readSnapshot(Outcome outcome, Connection tool, int firstNumber) throws IOException {
+    private static void readSnapshot(Outcome outcome, Connection tool, int firstNumber, long sentNanos)
+            throws IOException {
         boolean hasMarker = false;
+        boolean mustBeComplete = false;
         while (!hasMarker || outcome.delivered() < firstNumber + ALARMS) {
             Delivery message = tool.take();
             if (!message.isRetained()) {
                 hasMarker = true;
+                mustBeComplete = !Trial.mayHaveOvertaken(sentNanos);
                 continue;
             }
             outcome.receivedInAnyOrder(firstNumber + Trial.numberOf(message));
-            if (hasMarker) {
+            if (mustBeComplete) {
                 outcome.add(Outcome.Defect.REORDERED);
             }
         }

@@ -26,6 +26,9 @@ final class Trial {
     /** Ends a trial whose clients are all blocked in writes, which have no timeout. */
     private static final int TIMEOUT_SECONDS = 300;
 
+    /** A PUBLISH waits for an earlier SUBSCRIBE for three ticks of a second, and live messages wait longer for retained ones. */
+    private static final Duration ORDER_GUARANTEE = Duration.ofSeconds(2);
+
     final Workload workload;
     final Outcome outcome = new Outcome();
     private final Broker broker;
@@ -164,6 +167,11 @@ final class Trial {
             publisher.publish(topic, workload.qos(), workload.payload(number));
         }
         publisher.disconnect();
+    }
+
+    /** Whether the broker may have timed out a wait that preserves order, as it does when the machine pauses. */
+    static boolean mayHaveOvertaken(long sentNanos) {
+        return System.nanoTime() - sentNanos >= ORDER_GUARANTEE.toNanos();
     }
 
     void count(Delivery message) {
