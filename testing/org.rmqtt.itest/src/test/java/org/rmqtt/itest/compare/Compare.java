@@ -43,6 +43,15 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--parallel", description = "How many workloads overlap. Use 1 to compare times.")
     int parallel = 8;
 
+    @Option(
+            names = "--applications",
+            arity = "0..1",
+            split = ",",
+            paramLabel = "NAME",
+            description = "Runs real programs instead of workloads: all, or some of ${COMPLETION-CANDIDATES}. "
+                    + "Of the other options, only --build applies.")
+    List<Application> applications;
+
     @Option(names = "--help", usageHelp = true, description = "Prints this help.")
     boolean help;
 
@@ -74,6 +83,10 @@ public final class Compare implements Callable<Integer> {
             System.err.println(e.getMessage());
             return CommandLine.ExitCode.USAGE;
         }
+        if (applications != null) {
+            return CompareApplications.run(
+                    builds.get(0), applications.isEmpty() ? List.of(Application.values()) : applications);
+        }
         return compare(builds) ? 0 : 1;
     }
 
@@ -92,11 +105,16 @@ public final class Compare implements Callable<Integer> {
         }
         long failed = results.stream().filter(Result::hasFailed).count();
         System.out.printf("total%n%s%n%d workloads, %d failed%n", Result.total(results), results.size(), failed);
-        if (failed > 0) {
+        cleanUp(directory, failed == 0);
+        return failed == 0;
+    }
+
+    /** Deletes the directory of a run that has passed. */
+    static void cleanUp(Path directory, boolean hasPassed) throws IOException, InterruptedException {
+        if (!hasPassed) {
             System.out.println("Logs and data: " + directory);
         } else {
             new ProcessBuilder("rm", "-rf", directory.toString()).start().waitFor();
         }
-        return failed == 0;
     }
 }

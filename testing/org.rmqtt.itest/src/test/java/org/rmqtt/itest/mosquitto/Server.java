@@ -68,7 +68,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Shuts it down gracefully. */
-    void stop() {
+    public void stop() {
         process.destroy();
         until("the server has stopped", () -> !process.isAlive());
     }
