@@ -24,6 +24,9 @@ final class ApplicationTrial {
     private static final int ROUNDS = 4;
     private static final Path START = SourceTree.root().resolve("testing/org.rmqtt.itest/src/test/applications/start");
 
+    /** A ping would release packets that are stuck in a TLS record. The libraries send none, and so need no such timeout. */
+    private static final Duration BEFORE_NEXT_PING = Duration.ofSeconds(20);
+
     private final Application application;
     private final Site site;
     private final String brokerName;
@@ -103,12 +106,12 @@ final class ApplicationTrial {
         }
         sensors.completeFlows();
         launch();
-        awaitRound(sensors, 0, 0);
+        awaitRound(sensors, 0, 0, Await.TIMEOUT);
         liveRound(sensors, 1);
     }
 
     private void afterRestart(Connection sensors) throws IOException {
-        awaitRound(sensors, 2, 0);
+        awaitRound(sensors, 2, 0, Await.TIMEOUT);
         liveRound(sensors, 3);
     }
 
@@ -125,12 +128,12 @@ final class ApplicationTrial {
         for (int sensor = 0; sensor < SENSORS; sensor++) {
             sensors.publish(stateTopic(sensor), 1, payload(round * SENSORS + sensor));
         }
-        awaitRound(sensors, round, round * SENSORS);
+        awaitRound(sensors, round, round * SENSORS, application.isLibrary() ? Await.TIMEOUT : BEFORE_NEXT_PING);
     }
 
     /** It ignores the states of other rounds: Home Assistant shows the last ones again when it has reconnected. */
-    private void awaitRound(Connection sensors, int round, int firstState) throws IOException {
-        long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
+    private void awaitRound(Connection sensors, int round, int firstState, Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (outcome.delivered() < (round + 1) * SENSORS) {
             sensors.readTimeout(Duration.ofNanos(deadline - System.nanoTime()));
             int sensor = Trial.numberOf(sensors.take()) - firstState;

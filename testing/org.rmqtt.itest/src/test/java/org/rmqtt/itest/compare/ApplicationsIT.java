@@ -22,6 +22,7 @@ class ApplicationsIT {
         List<Application> libraries =
                 Stream.of(Application.values()).filter(Application::isLibrary).toList();
         Site site = new Site(directory, new Build("this build", SourceTree.root(), Jvm.rmqttd()));
+        site.addUserWithCheapHash();
         ClassArchive.lendBundles(directory.resolve("data/1"));
 
         assertThat(ApplicationTrial.run(libraries, site, "init", site.initBroker(), directory))

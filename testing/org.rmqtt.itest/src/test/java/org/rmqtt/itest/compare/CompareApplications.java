@@ -42,6 +42,7 @@ final class CompareApplications {
     private static boolean compare(Build build, List<Application> applications) throws Exception {
         Path directory = Files.createTempDirectory("compare");
         Site site = new Site(directory, build);
+        site.addUser();
         Map<String, Callable<Server>> brokers = new LinkedHashMap<>();
         brokers.put("init", site.initBroker());
         brokers.put("imported", site.importedBroker());

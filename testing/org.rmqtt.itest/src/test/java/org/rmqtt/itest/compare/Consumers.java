@@ -11,7 +11,7 @@ final class Consumers {
 
     private static final int RESTARTS = 6;
 
-    /** Fewer than the window. */
+    /** Well below the window, so that a broker has seconds to replace a finished job. */
     private static final int WORKERS = 14;
 
     private static final int TIMED_JOBS = 18;
@@ -90,9 +90,11 @@ final class Consumers {
         for (int job = 0; job < TIMED_JOBS; job++) {
             consumer.work(JOB_MILLIS / WORKERS);
             trial.count(consumer.take());
+            // after a round trip, neither the link nor a busy machine explains a missing job
             consumer.roundTrip();
-            // a busy machine only delays the jobs, whereas a broker that withholds them causes a timeout
-            consumer.awaitBuffered(WORKERS);
+            if (consumer.buffered() < WORKERS) {
+                trial.outcome.add(Outcome.Defect.STALLS);
+            }
         }
         trial.consumeRest(consumer);
     }

@@ -1,6 +1,7 @@
 package org.rmqtt.itest.compare;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,11 +45,19 @@ final class Site {
         tls.init(null, new TrustManager[] {trusted.trustManager()}, null);
     }
 
-    /** Adds a user to what {@code init} has written, and enables its WSS listener. */
-    Callable<Server> initBroker() throws IOException, InterruptedException {
+    void addUser() throws IOException, InterruptedException {
         List<String> passwd = new ArrayList<>(List.of("sh", "-c", "echo " + PASSWORD + " | \"$@\"", "sh"));
         passwd.addAll(List.of(build.command("passwd", "config/passwd", USER)));
         Tools.run(directory, passwd.toArray(String[]::new));
+    }
+
+    /** Mosquitto's hash has far fewer iterations, which saves a cold JVM seconds of CPU time. */
+    void addUserWithCheapHash() throws IOException, InterruptedException {
+        Tools.run(directory, "mosquitto_passwd", "-b", "config/passwd", USER, PASSWORD);
+    }
+
+    /** What {@code init} has written, with its WSS listener enabled. */
+    Callable<Server> initBroker() throws IOException {
         Path file = config.resolve("rmqtt.toml");
         Files.writeString(
                 file,
@@ -118,7 +127,7 @@ final class Site {
 
     /** Connects with a persistent session. */
     Connection connect(String clientId) throws IOException {
-        Socket tcp = new Socket(HOST, tlsPort);
+        Socket tcp = new Socket(InetAddress.getLoopbackAddress(), tlsPort);
         return new Connection(
                 tcp,
                 tls.getSocketFactory().createSocket(tcp, HOST, tlsPort, true),
