@@ -112,6 +112,7 @@ public final class Tunnel implements AutoCloseable {
                 .webSocketUri("ws://" + LOOPBACK + "/mqtt")
                 .subprotocol("mqtt")
                 .maxFramePayloadLength(MAX_BYTES)
+                .handshakeTimeoutMillis(TimeUnit.MINUTES.toMillis(2))
                 .build();
         connect(
                 new HttpClientCodec(),

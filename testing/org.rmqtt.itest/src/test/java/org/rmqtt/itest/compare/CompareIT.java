@@ -25,10 +25,13 @@ class CompareIT {
             .mapToObj(Workload::of)
             .toList();
 
+    /** A client with a short Keep Alive must survive a pause of the machine. */
+    private static final String PATIENT_KEEP_ALIVE = "listener.defaults.keepalive_backoff = 10.0\n";
+
     @Test
     void ordinaryClientsFareAtLeastAsWellAsWithMosquitto(@TempDir Path directory) throws Exception {
         Build build = new Build("this build", SourceTree.root(), Jvm.rmqttd());
-        try (Comparison comparison = new Comparison(directory, List.of(build), SELECTION.size())) {
+        try (Comparison comparison = new Comparison(directory, List.of(build), SELECTION.size(), PATIENT_KEEP_ALIVE)) {
             List<Result> results = comparison.run(SELECTION, result -> {});
 
             assertThat(results.stream().filter(Result::hasFailed).map(result -> result.report("")))

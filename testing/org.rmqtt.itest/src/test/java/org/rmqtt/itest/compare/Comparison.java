@@ -17,13 +17,15 @@ import java.util.function.Consumer;
 final class Comparison implements AutoCloseable {
     private final Path directory;
     private final List<Build> builds;
+    private final String extraToml;
     private final ExecutorService workloadThreads;
     private final ExecutorService clientThreads = Executors.newCachedThreadPool();
     private final List<Broker> started = new ArrayList<>();
     private final Set<Broker> withRetained = new HashSet<>();
 
-    /** The first build is the one that is judged. */
-    Comparison(Path directory, List<Build> builds, int parallelWorkloads) {
+    /** The first build is the one that is judged. Each gets {@code extraToml} in its {@code rmqtt.toml}. */
+    Comparison(Path directory, List<Build> builds, int parallelWorkloads, String extraToml) {
+        this.extraToml = extraToml;
         this.directory = directory;
         this.builds = builds;
         workloadThreads = Executors.newFixedThreadPool(parallelWorkloads);
@@ -60,7 +62,8 @@ final class Comparison implements AutoCloseable {
         List<Broker> brokers = new ArrayList<>();
         for (Build build : builds) {
             Installation installation = new Installation(directory.resolve(configuration + "-" + brokers.size()));
-            Broker broker = new Broker(build.name(), installation, () -> installation.start(build, configuration));
+            Broker broker =
+                    new Broker(build.name(), installation, () -> installation.start(build, configuration, extraToml));
             started.add(broker);
             brokers.add(broker);
         }

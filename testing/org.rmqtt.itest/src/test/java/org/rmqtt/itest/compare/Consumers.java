@@ -90,7 +90,8 @@ final class Consumers {
         for (int job = 0; job < TIMED_JOBS; job++) {
             consumer.work(JOB_MILLIS / WORKERS);
             trial.count(consumer.take());
-            // after a round trip, neither the link nor a busy machine explains a missing job
+            // after a stored message and a round trip, no slow disk, link or machine explains a missing job
+            consumer.retain(trial.topic("progress"), 1, Integer.toString(job));
             consumer.roundTrip();
             if (consumer.buffered() < WORKERS) {
                 trial.outcome.add(Outcome.Defect.STALLS);

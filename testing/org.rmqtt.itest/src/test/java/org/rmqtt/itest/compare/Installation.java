@@ -56,17 +56,14 @@ final class Installation {
         return Server.mosquitto(directory, "mosquitto.conf");
     }
 
-    Server start(Build build, Configuration configuration) throws IOException, InterruptedException {
+    Server start(Build build, Configuration configuration, String extraToml) throws IOException, InterruptedException {
         Path file =
                 switch (configuration) {
                     case SHIPPED -> copyShipped(build);
                     case INIT -> runInit(build);
                     case IMPORTED -> runImport(build);
                 };
-        if (build.hasInit()) {
-            // a client with a short Keep Alive must survive a pause of the machine
-            Files.writeString(file, "listener.defaults.keepalive_backoff = 10.0\n" + Files.readString(file));
-        }
+        Files.writeString(file, extraToml + Files.readString(file));
         return Server.broker(directory, List.of(build.command("-f", file.toString(), "--data-dir", "data/1")));
     }
 

@@ -22,7 +22,7 @@ final class Outcome {
         /** Missing or false ones. */
         WILLS,
         DISCONNECTS,
-        /** A client has timed out. */
+        /** A client has timed out, or has had idle workers beside a backlog. */
         STALLS
     }
 
