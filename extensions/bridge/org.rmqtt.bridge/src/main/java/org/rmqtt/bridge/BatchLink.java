@@ -1,5 +1,6 @@
 package org.rmqtt.bridge;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -49,6 +50,11 @@ public abstract class BatchLink<T> implements Link {
      * @throws UnavailableException if the batch is not the cause; the link is closed, and the batch keeps its size
      */
     protected abstract void write(List<T> batch) throws Exception;
+
+    /** What a batch adds to the timeout: the transfer time of its largest item. A batch that is too slow shrinks, but an item cannot. */
+    protected final Duration transferTime(List<T> batch) {
+        return site.transferTime(batch.stream().mapToLong(this::weigh).max().orElse(0));
+    }
 
     /** Whether the link has {@link #trial}, so that a later message can be tried without overtaking earlier ones. */
     protected boolean supportsTrial() {

@@ -244,6 +244,7 @@ final class Bridge implements BridgeControl {
         }
         site.inlet().check();
         long now = System.nanoTime();
+        outlet.acknowledgeSettled();
         boolean hasAnswer = outlet.takeAnswer();
         if (outlet.takeRejection() || hasAnswer || outlet.isIdle()) {
             answeredNanos = now;
@@ -252,7 +253,7 @@ final class Bridge implements BridgeControl {
             pauseNanos = FIRST_PAUSE_NANOS;
         }
         String trouble = link.trouble();
-        if (trouble.isEmpty() && now - answeredNanos > site.timeout().toNanos()) {
+        if (trouble.isEmpty() && !link.detectsTimeouts() && outlet.isOverdue(now - answeredNanos)) {
             trouble = "timeout: no acknowledgement from the server for "
                     + site.settings().text("timeout");
             if (!link.repeatsItself()) {

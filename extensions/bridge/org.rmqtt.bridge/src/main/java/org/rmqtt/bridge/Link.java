@@ -44,6 +44,11 @@ public interface Link {
         return false;
     }
 
+    /** Whether it fails by itself when responses time out. Otherwise the bridge measures the time between them. */
+    default boolean detectsTimeouts() {
+        return false;
+    }
+
     /** Whether it finds and rejects a message that breaks its connection. Otherwise the bridge does, by sending fewer messages at a time. */
     default boolean isolatesFailures() {
         return false;

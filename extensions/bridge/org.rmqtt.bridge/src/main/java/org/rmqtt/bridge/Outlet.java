@@ -135,6 +135,29 @@ final class Outlet {
         return loads.stream().mapToInt(Load::open).sum();
     }
 
+    /** Whether a wait for a response has outlasted the timeout and the transfer time of the largest message in flight. */
+    boolean isOverdue(long waitedNanos) {
+        long excess = waitedNanos - site.timeout().toNanos();
+        return excess > 0
+                && inFlight()
+                        .noneMatch(parcel -> excess
+                                <= site.transferTime(parcel.message().payload().length)
+                                        .toNanos());
+    }
+
+    private Stream<Parcel> inFlight() {
+        return Stream.concat(
+                parcels().filter(parcel -> parcel.stage == Stage.IN_FLIGHT),
+                suspects.stream().flatMap(entry -> entry.sampleInFlight().stream()));
+    }
+
+    /** Frees the window before the oldest batch of the feed is complete, which takes minutes on a slow link. */
+    void acknowledgeSettled() {
+        if (!loads.isEmpty()) {
+            loads.element().acknowledgeSettled();
+        }
+    }
+
     /** Whether a message has been settled since the last call. */
     boolean takeAnswer() {
         boolean had = hasAnswer;
@@ -320,10 +343,7 @@ final class Outlet {
         if (link.isolatesFailures() || UnavailableException.isCauseOf(cause)) {
             return false;
         }
-        List<Parcel> inFlight = Stream.concat(
-                        parcels().filter(parcel -> parcel.stage == Stage.IN_FLIGHT),
-                        suspects.stream().flatMap(entry -> entry.sampleInFlight().stream()))
-                .toList();
+        List<Parcel> inFlight = inFlight().toList();
         if (!(link instanceof BatchLink)) {
             inFlight.forEach(parcel -> parcel.linkFailures++);
         }

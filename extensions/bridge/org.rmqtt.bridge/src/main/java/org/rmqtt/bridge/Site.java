@@ -95,6 +95,11 @@ public final class Site {
         return timeout;
     }
 
+    /** How long so many bytes take at {@code min_bytes_per_second}. A wait for the response to them is that much longer. */
+    public Duration transferTime(long bytes) {
+        return Duration.ofMillis(1000 * bytes / settings.size("min_bytes_per_second"));
+    }
+
     /** That of the plug-in and that of the bridge. */
     public String name() {
         return plugin + "/" + settings.text("name");
@@ -221,6 +226,10 @@ public final class Site {
 
     /** Publishes a retained message about the bridge on this broker. The bridge itself does not forward it. */
     public void publishState(String topic, byte[] payload) {
+        if (feed != null && !feed.isHere()) {
+            // it would replace the state from the node that has taken over
+            return;
+        }
         Origin origin = new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), name(), null, null);
         runtime.publish(trail.mark(new Message(
                 topic, payload, QoS.AT_LEAST_ONCE, true, MessageProperties.NONE, origin, System.currentTimeMillis())));
@@ -260,6 +269,11 @@ public final class Site {
     /** Says something of single messages to operators. */
     public void complain(String words) {
         meters.complain(Words.line(words));
+    }
+
+    /** Counts a message that the link has sent again on its own. */
+    public void repeated() {
+        meters.add(Meters.Count.REPEATED, 1);
     }
 
     /** Counts messages that a link had no room for. */

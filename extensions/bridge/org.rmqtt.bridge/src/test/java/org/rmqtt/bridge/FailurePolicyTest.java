@@ -178,6 +178,20 @@ class FailurePolicyTest {
     }
 
     @Test
+    void theTimeoutAllowsForTheLargestMessageInFlight() throws Exception {
+        ModelBridge bridge = new ModelBridge(Kind.PIPELINE, 50);
+        bridge.publish("a", List.of("small"));
+        bridge.sendWithoutResponse();
+        assertThat(bridge.outlet.isOverdue(14 * SECOND)).isFalse();
+        assertThat(bridge.outlet.isOverdue(16 * SECOND)).isTrue();
+
+        bridge.publish("a", List.of("x".repeat(200 << 10), "x".repeat(100 << 10)));
+        bridge.sendWithoutResponse();
+        assertThat(bridge.outlet.isOverdue(114 * SECOND)).isFalse();
+        assertThat(bridge.outlet.isOverdue(116 * SECOND)).isTrue();
+    }
+
+    @Test
     void aBatchThatIsTooSlowShrinks() {
         ModelBridge bridge = new ModelBridge(Kind.TRANSACTIONS, 4096);
         bridge.publish("a", numbered("fast", 20_000));

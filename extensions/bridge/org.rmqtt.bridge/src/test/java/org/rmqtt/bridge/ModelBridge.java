@@ -161,6 +161,11 @@ final class ModelBridge {
         }
     }
 
+    void sendWithoutResponse() throws Exception {
+        feed.offerTo(outlet::offer);
+        outlet.send(link);
+    }
+
     private void respond() throws IOException {
         while (!inFlight.isEmpty()) {
             Parcel parcel = inFlight.remove();

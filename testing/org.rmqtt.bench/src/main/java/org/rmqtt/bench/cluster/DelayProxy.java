@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Forwards connections to ports of 127.0.0.1, and delays each direction by half a round trip. Without a bandwidth limit, the windows of
@@ -30,8 +32,13 @@ import java.util.concurrent.TimeUnit;
 public final class DelayProxy implements AutoCloseable {
     static final String ADDRESS = "127.0.0.2";
 
-    /** A narrow link stops reading while this much is in transit. */
+    /** A narrow link stops reading while this much waits to be sent. */
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /** Below 100 KB/s, bytes arrive in segments, because a whole read would take seconds. */
+    private static final long SEGMENTED_NANOS_PER_BYTE = 10_000;
+
+    private static final int SEGMENT_BYTES = 1400;
 
     static {
         // Logback has no configuration here, and would print Netty's debug messages among the results
@@ -41,6 +48,8 @@ public final class DelayProxy implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final long delayNanos;
     private final long nanosPerByte;
+    private final AtomicLong uploaded = new AtomicLong();
+    private volatile boolean isDead;
 
     DelayProxy(Duration roundTrip) {
         this(roundTrip, Long.MAX_VALUE);
@@ -62,6 +71,16 @@ public final class DelayProxy implements AutoCloseable {
         Channel server =
                 bootstrap(targetPort).bind("127.0.0.1", 0).syncUninterruptibly().channel();
         return ((InetSocketAddress) server.localAddress()).getPort();
+    }
+
+    /** Discards all bytes from now on, without closing a connection. */
+    public void blackHole() {
+        isDead = true;
+    }
+
+    /** The bytes that have crossed the link from clients while these were connected. */
+    public long uploadedBytes() {
+        return uploaded.get();
     }
 
     private ServerBootstrap bootstrap(int port) {
@@ -106,10 +125,24 @@ public final class DelayProxy implements AutoCloseable {
         }
 
         @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            if (nanosPerByte > SEGMENTED_NANOS_PER_BYTE) {
+                context.channel().config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(SEGMENT_BYTES));
+            }
+        }
+
+        @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
+            if (isDead) {
+                ((ByteBuf) bytes).release();
+                return;
+            }
             int size = ((ByteBuf) bytes).readableBytes();
             count(context, size);
             later(size, () -> {
+                if (context.channel().parent() != null && context.channel().isOpen()) {
+                    uploaded.addAndGet(size);
+                }
                 target.writeAndFlush(bytes);
                 count(context, -size);
             });
@@ -117,7 +150,9 @@ public final class DelayProxy implements AutoCloseable {
 
         private void count(ChannelHandlerContext context, int bytes) {
             bytesInTransit += bytes;
-            context.channel().config().setAutoRead(nanosPerByte == 0 || bytesInTransit < BUFFER_BYTES);
+            context.channel()
+                    .config()
+                    .setAutoRead(nanosPerByte == 0 || bytesInTransit < BUFFER_BYTES + delayNanos / nanosPerByte);
         }
 
         @Override

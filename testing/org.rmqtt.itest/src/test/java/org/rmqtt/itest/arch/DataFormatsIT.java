@@ -101,7 +101,8 @@ class DataFormatsIT {
 
         assertThat(Files.readAllLines(SourceTree.module("org.rmqtt.config")
                         .resolve("src/main/resources/org/rmqtt/config/sync/new-keys.txt")))
-                .filteredOn(line -> !line.startsWith("#"))
+                // neither the reference nor the baseline lists the keys of bridges
+                .filteredOn(line -> !line.startsWith("#") && !line.contains(" bridges.<n>."))
                 .containsExactlyInAnyOrderElementsOf(added);
     }
 

@@ -71,6 +71,10 @@ class HttpBridgesIT {
         server.createContext("/", exchange -> {
             try (exchange) {
                 String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+                if (body.contains("88")) {
+                    // closes the connection
+                    return;
+                }
                 int status = requests.incrementAndGet() == 1
                         ? 429
                         : body.contains("13") ? 502 : body.contains("77") ? 409 : 204;
@@ -110,6 +114,7 @@ class HttpBridgesIT {
                     .allMatch(request -> request.matches("/in\\?key=hush Bearer hush \\[\\d+(,\\d+){0,3}]"));
             assertThat(accepted.toString().replaceAll("\\D+", " ").strip()).isEqualTo("10 11 12 14 15 16 17 18 19");
             skipBlockingMessage(broker);
+            isolateMessageThatClosesTheConnection(broker);
 
             broker.set(
                     INFLUX,
@@ -124,6 +129,15 @@ class HttpBridgesIT {
         } finally {
             server.stop(0);
         }
+    }
+
+    private static void isolateMessageThatClosesTheConnection(Bridged broker) throws Exception {
+        try (Probe probe = new Probe("device", broker.port())) {
+            probe.publish("h", "88").publish("h", "21");
+        }
+        broker.await(HTTP + "/web", "sent", 11);
+        Bridged.await(broker.api, Bridged.path(HTTP + "/web") + "/dead-letters", answer -> answer.text()
+                .contains("without a valid response"));
     }
 
     /** A response with any Retry-After is retried without limit, so only an operator gets past it. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.test.support.Await;
 
 /** Bridges to mosquitto, which keeps its sessions only if it ends in order. */
 @Tag("long")
@@ -134,6 +135,24 @@ keyfile node.key
             broker.process.close();
             broker.start();
             assertThat(there.nextText()).isEqualTo("gone=bye");
+        }
+    }
+
+    @Test
+    void theStateIsRetainedOnBothBrokersAlsoAfterAGracefulStop() throws Exception {
+        String topic = "$SYS/broker/connection/site/state";
+        try (Probe there = new Probe("p", port, topic)) {
+            broker.set(egress, bridge("state", "client_id = 'site'; notifications = true"));
+            assertThat(there.nextText()).isEqualTo(topic + "=1");
+            broker.set(egress, "");
+            assertThat(there.nextText()).isEqualTo(topic + "=0");
+        }
+        for (int side : List.of(port, broker.port())) {
+            Await.until("the retained state", () -> {
+                try (Probe late = new Probe("late", side, topic)) {
+                    return late.nextText().equals(topic + "=0");
+                }
+            });
         }
     }
 

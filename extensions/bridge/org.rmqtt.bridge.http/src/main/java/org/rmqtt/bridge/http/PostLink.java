@@ -3,12 +3,15 @@ package org.rmqtt.bridge.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -21,6 +24,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collector;
+import javax.net.ssl.SSLException;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.api.http.HttpCalls;
@@ -128,13 +132,17 @@ final class PostLink extends BatchLink<String> {
     @Override
     protected void write(List<String> batch) throws IOException, InterruptedException {
         String body = batch.stream().collect(format.body);
-        CompletableFuture<HttpResponse<byte[]>> call =
-                HttpCalls.send(client, request(body), site.timeout(), MAX_RESPONSE_BYTES, timer);
+        CompletableFuture<HttpResponse<byte[]>> call = HttpCalls.send(
+                client, request(body), site.timeout().plus(transferTime(batch)), MAX_RESPONSE_BYTES, timer);
         HttpResponse<byte[]> response;
         try {
             response = call.get();
         } catch (ExecutionException e) {
             checkForTls();
+            if (!batch.isEmpty() && isClosedByServer(e.getCause())) {
+                // like status 500; the next request gets a new connection anyway
+                throw new RejectedException("the server closed the connection without a valid response", true);
+            }
             throw new IOException(Words.of(e));
         } finally {
             call.cancel(true);
@@ -162,6 +170,14 @@ final class PostLink extends BatchLink<String> {
             checkForTls();
         }
         throw new RejectedException(lastError, status >= 500);
+    }
+
+    private static boolean isClosedByServer(Throwable failure) {
+        return failure instanceof IOException
+                && !(failure instanceof HttpTimeoutException
+                        || failure instanceof ConnectException
+                        || failure instanceof UnknownHostException
+                        || failure instanceof SSLException);
     }
 
     private void checkForTls() throws IOException {

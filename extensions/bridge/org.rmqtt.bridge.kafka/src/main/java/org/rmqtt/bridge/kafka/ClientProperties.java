@@ -3,6 +3,7 @@ package org.rmqtt.bridge.kafka;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.RangeAssignor;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ClientProperties {
     static final int PORT = 9092;
 
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final Logger LOG = LoggerFactory.getLogger(ClientProperties.class);
     private static final Map<String, String> RENAMED = Map.ofEntries(
@@ -128,7 +131,25 @@ final class ClientProperties {
         properties.all.putIfAbsent("client.id", site.clientName("client_id_prefix") + ":0:0");
         properties.all.putIfAbsent("enable.metrics.push", "false");
         properties.all.putIfAbsent("metric.reporters", "");
+        if (site.settings().has("min_bytes_per_second")) {
+            properties.allowForSlowLink(site.isEgress(), site::transferTime);
+        }
         return properties;
+    }
+
+    /** The client's request timeout ignores progress. It also starts the failover from a dead broker, so it is extended only on request. */
+    void allowForSlowLink(boolean isProducer, LongFunction<Duration> transferTime) {
+        long bytes = ConfigValues.parseWhole(all.computeIfAbsent(
+                isProducer ? "max.request.size" : "fetch.max.bytes", name -> Integer.toString(1 << 20)));
+        long millis = REQUEST_TIMEOUT.plus(transferTime.apply(bytes)).toMillis();
+        // the producer requires a value below delivery.timeout.ms
+        all.putIfAbsent("request.timeout.ms", Long.toString(Math.min(Integer.MAX_VALUE / 2, millis)));
+        if (isProducer) {
+            // the timeout of a request includes its wait behind others
+            all.putIfAbsent("max.in.flight.requests.per.connection", "1");
+        } else if (!all.containsKey("group.protocol")) {
+            all.putIfAbsent("session.timeout.ms", "45000");
+        }
     }
 
     private Optional<String> take(String name) {

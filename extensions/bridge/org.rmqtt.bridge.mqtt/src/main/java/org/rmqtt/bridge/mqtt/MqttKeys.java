@@ -97,9 +97,15 @@ public final class MqttKeys {
                                         pattern = "[!-~]{1,255}",
                                         expected = "a protocol name such as mqtt")),
                 @Key(name = "max_qos", type = int.class, absent = "2", takes = @Takes(from = "0", to = "2")),
+                @Key(
+                        name = "max_publishes_per_second",
+                        type = int.class,
+                        absent = "0",
+                        takes = @Takes(from = "0", to = MANY)),
                 @Key(name = "try_private", type = boolean.class, absent = "true"),
                 @Key(name = "remap_as_mosquitto", type = boolean.class, absent = "false"),
                 @Key(name = "outgoing_retain", type = boolean.class, absent = "true"),
+                @Key(name = "notifications", type = boolean.class),
                 @Key(
                         name = "notification_topic",
                         takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -28,21 +29,22 @@ import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
-import io.netty.handler.timeout.IdleStateEvent;
-import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.bridge.Inlet;
@@ -56,11 +58,13 @@ import org.rmqtt.bridge.settings.ServerUrl;
 final class MqttLink implements Link {
 
     private static final long CLOSE_SECONDS = 1;
+    private static final long CHECK_MILLIS = 200;
     /** Reasons of a DISCONNECT that a message can be. */
     private static final Set<Integer> OF_MESSAGES = Set.of(0x80, 0x81, 0x82, 0x83, 0x87, 0x90, 0x95, 0x99);
 
     private final Site site;
     private final Table settings;
+    private final LongSupplier clock;
     private final String clientId;
     private final boolean isV5;
     private final Sending sending;
@@ -81,14 +85,19 @@ final class MqttLink implements Link {
     private Line line;
 
     MqttLink(Site site, BooleanSupplier isFetchedFrom) {
+        this(site, isFetchedFrom, System::nanoTime);
+    }
+
+    MqttLink(Site site, BooleanSupplier isFetchedFrom, LongSupplier clock) {
+        this.clock = clock;
         this.site = site;
         settings = site.settings();
         clientId = Packets.clientId(site);
         isV5 = settings.text("mqtt_ver").equals("v5");
         transport = new Transport(ServerUrl.of(settings));
-        notifications = new Notifications(site);
+        notifications = new Notifications(site, clientId);
         retained = new TwoWayRetained(site, clientId);
-        sending = new Sending(site, isV5, retained);
+        sending = new Sending(site, isV5, retained, clock);
         loops = new LoopGuard(site, sending.hasRules(), isFetchedFrom);
         receiving = new Receiving(site, clientId, isV5, retained, loops);
         isPrivate = !isV5 && settings.has("topics") && settings.flag("try_private");
@@ -112,7 +121,7 @@ final class MqttLink implements Link {
             connect(isClean, true);
             notifications.publishLocally(true);
             retained.connected();
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException e) {
             if (!transport.isTls() && !line.hasConnAck) {
                 site.checkForTls(transport.port(), transport.isWebSocket() ? "use wss://" : "use tls://");
             }
@@ -136,9 +145,8 @@ final class MqttLink implements Link {
         }
     }
 
-    private void connect(boolean isClean, boolean notifies) throws Exception {
-        InetAddress address = InetAddress.getByName(transport.server().host());
-        long millis = settings.duration("connect_timeout").toMillis();
+    /** Begins a connection, and returns the handlers for its channel. */
+    List<ChannelHandler> handlers(boolean isClean, boolean notifies) {
         int keepAlive = (int) settings.duration("keepalive").toSeconds();
         List<ChannelHandler> handlers = transport.handlers(site);
         Line next = new Line(
@@ -147,9 +155,28 @@ final class MqttLink implements Link {
         // a packet is held whole, and then copied
         handlers.addAll(
                 List.of(MqttEncoder.INSTANCE, new MqttDecoder(Math.min(Packets.LARGEST, Site.maxFrameBytes())), next));
+        handlers.add(0, new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                next.timer.received();
+                context.fireChannelRead(bytes);
+            }
+        });
+        line = next;
+        return handlers;
+    }
+
+    /** Completes when messages can be sent on the latest connection, and fails if that ends or times out before. */
+    CompletableFuture<Void> ready() {
+        return line.ready;
+    }
+
+    private void connect(boolean isClean, boolean notifies) throws Exception {
+        InetAddress address = InetAddress.getByName(transport.server().host());
+        List<ChannelHandler> handlers = handlers(isClean, notifies);
+        CompletableFuture<Void> ready = ready();
         loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory(site.name(), true), NioIoHandler.newFactory());
-        line = next;
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
@@ -163,10 +190,10 @@ final class MqttLink implements Link {
                 .connect(address, transport.port())
                 .addListener(done -> {
                     if (!done.isSuccess()) {
-                        next.ready.completeExceptionally(done.cause());
+                        ready.completeExceptionally(done.cause());
                     }
                 });
-        next.ready.get(millis, TimeUnit.MILLISECONDS);
+        ready.get();
     }
 
     @Override
@@ -181,13 +208,19 @@ final class MqttLink implements Link {
     }
 
     @Override
+    public boolean detectsTimeouts() {
+        return true;
+    }
+
+    @Override
     public void flush() {
+        sending.retry();
         sending.flush();
     }
 
     @Override
     public String trouble() {
-        retained.check();
+        retained.check(!line.hasRetained, receiving.isFetching());
         if (outdated != null && !receiving.isRemoving()) {
             try {
                 outdated.replace(receiving.filters());
@@ -201,7 +234,7 @@ final class MqttLink implements Link {
 
     @Override
     public String warning() {
-        return loops.warning();
+        return loops.warning().isEmpty() ? notifications.warning() : loops.warning();
     }
 
     @Override
@@ -209,7 +242,6 @@ final class MqttLink implements Link {
         notifications.publishLocally(false);
         if (loop != null) {
             Line ending = line;
-            sending.closing();
             sending.flush();
             CompletableFuture.supplyAsync(ending::finish, loop)
                     .thenCompose(done -> done)
@@ -239,7 +271,15 @@ final class MqttLink implements Link {
     /** What happens on one connection. */
     private final class Line extends SimpleChannelInboundHandler<MqttMessage> {
         final CompletableFuture<Void> ready = new CompletableFuture<>();
+        final ResponseTimer timer = new ResponseTimer(clock, site::transferTime);
         volatile boolean hasConnAck;
+
+        /** Whether the server has answered a PINGREQ behind the subscriptions, and so has sent their retained messages. */
+        volatile boolean hasRetained;
+
+        private long subscribedOffset = Long.MAX_VALUE;
+        private Duration maxSilence = Duration.ZERO;
+        private Future<?> checks;
         private final Inlet inlet = site.inlet();
         private final MqttMessage connect;
         private final int keepAlive;
@@ -257,7 +297,84 @@ final class MqttLink implements Link {
         }
 
         @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            checks = context.executor()
+                    .scheduleWithFixedDelay(() -> check(context), CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) {
+            checks.cancel(false);
+        }
+
+        private void check(ChannelHandlerContext context) {
+            if (isOver) {
+                return;
+            }
+            if (channel == null) {
+                if (timer.isSilentFor(settings.duration("connect_timeout"))) {
+                    end(context, new TimeoutException(), false);
+                }
+            } else if (!channel.config().isAutoRead()) {
+                // this broker applies backpressure, so responses cannot arrive
+                timer.received();
+                timer.restart();
+            } else if (!maxSilence.isZero() && timer.isSilentFor(maxSilence)) {
+                timedOut(context, "Keep Alive timeout: no data from the server for " + maxSilence.toSeconds() + "s");
+            } else if (ready.isDone() && !sending.isWaiting()) {
+                timer.restart();
+            } else {
+                checkResponses(context, ready.isDone() ? "timeout" : "connect_timeout");
+            }
+        }
+
+        private void checkResponses(ChannelHandlerContext context, String key) {
+            try {
+                sending.checkDrops();
+            } catch (IOException e) {
+                end(context, e, false);
+                return;
+            }
+            switch (timer.check(settings.duration(key))) {
+                case PING -> ping();
+                case TIMEOUT ->
+                    timedOut(context, "timeout: no acknowledgement from the server for " + settings.text(key));
+                case WAIT -> {}
+            }
+        }
+
+        private void timedOut(ChannelHandlerContext context, String reason) {
+            // otherwise the kernel would go on sending its buffer, beside the next connection
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            end(context, new IOException(reason), true);
+        }
+
+        private void ping() {
+            if (!isOver) {
+                sending.ping();
+            }
+        }
+
+        private void pingAnswered() {
+            timer.pingAnswered();
+            notifications.pingAnswered();
+            if (!hasRetained && timer.isConfirmed(subscribedOffset)) {
+                hasRetained = true;
+                receiving.retainedArrived();
+            }
+        }
+
+        private void opened() {
+            if (receiving.hasRules() && !isOver) {
+                subscribedOffset = sending.ping();
+            }
+            timer.restart();
+            ready.complete(null);
+        }
+
+        @Override
         public void channelActive(ChannelHandlerContext context) {
+            timer.received();
             wasActive = true;
             context.writeAndFlush(connect).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         }
@@ -278,7 +395,13 @@ final class MqttLink implements Link {
                     answered(type, (MqttPubReplyMessageVariableHeader) packet.variableHeader(), context);
                 case PUBLISH -> receiving.published((MqttPublishMessage) packet);
                 case PUBREL -> receiving.released(((MqttMessageIdVariableHeader) packet.variableHeader()).messageId());
-                case SUBACK -> receiving.subscribed((MqttSubAckMessage) packet);
+                case SUBACK -> {
+                    if (!ready.isDone()) {
+                        timer.restart();
+                    }
+                    receiving.subscribed((MqttSubAckMessage) packet);
+                }
+                case PINGRESP -> pingAnswered();
                 case UNSUBACK ->
                     receiving.unsubscribed(((MqttMessageIdVariableHeader) packet.variableHeader()).messageId());
                 case DISCONNECT ->
@@ -297,31 +420,30 @@ final class MqttLink implements Link {
                         + code.name()
                                 .replaceAll("CONNECTION_REFUSED_|_5$", "")
                                 .replace('_', ' ')
-                                .toLowerCase(Locale.ROOT));
+                                .toLowerCase(Locale.ROOT)
+                        + (code == MqttConnectReturnCode.CONNECTION_REFUSED_RETAIN_NOT_SUPPORTED
+                                ? "; notifications need outgoing_retain = false"
+                                : ""));
             }
             channel = context.channel();
             long millis = 1000 * Packets.number(ack.properties(), MqttProperties.SERVER_KEEP_ALIVE, keepAlive);
             if (millis > 0) {
-                context.pipeline().addFirst(new IdleStateHandler(millis * 3 / 2, 0, 0, TimeUnit.MILLISECONDS));
-                context.executor()
-                        .scheduleAtFixedRate(
-                                () -> context.writeAndFlush(MqttMessage.PINGREQ),
-                                millis / 2,
-                                millis / 2,
-                                TimeUnit.MILLISECONDS);
+                maxSilence = Duration.ofMillis(millis * 3 / 2);
+                context.executor().scheduleAtFixedRate(this::ping, millis / 2, millis / 2, TimeUnit.MILLISECONDS);
             }
-            sending.connected(channel, ack);
+            timer.restart();
+            sending.connected(channel, ack, timer);
             CompletableFuture<Void> notified = notifies
                     ? notifications.connected(channel, ack.properties())
                     : CompletableFuture.completedFuture(null);
             receiving
                     .connected(channel, inlet, ack, isV5 || isPrivate && loops.isUpgraded())
-                    .runAfterBoth(notified, () -> ready.complete(null));
+                    .runAfterBoth(notified, this::opened);
         }
 
         private void answered(
                 MqttMessageType type, MqttPubReplyMessageVariableHeader answer, ChannelHandlerContext context) {
-            if (type == MqttMessageType.PUBACK && notifications.takePubAck(answer.messageId())) {
+            if (type == MqttMessageType.PUBACK && notifications.takePubAck(answer)) {
                 return;
             }
             try {
@@ -338,7 +460,8 @@ final class MqttLink implements Link {
             }
             end(
                     context,
-                    new IOException("the server sent DISCONNECT: " + Packets.words(code, why.properties())),
+                    new IOException("the server sent DISCONNECT: " + Packets.words(code, why.properties())
+                            + (ready.isDone() ? "" : notifications.hint())),
                     OF_MESSAGES.contains(code));
         }
 
@@ -352,13 +475,6 @@ final class MqttLink implements Link {
         }
 
         @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof IdleStateEvent && context.channel().config().isAutoRead()) {
-                end(context, new TimeoutException(), false);
-            }
-        }
-
-        @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             end(context, cause, cause instanceof SocketException);
         }
@@ -368,7 +484,8 @@ final class MqttLink implements Link {
             end(
                     context,
                     new IOException("the server closed the connection"
-                            + (channel == null && isPrivate ? "; it may need try_private = false" : "")),
+                            + (channel == null && isPrivate ? "; it may need try_private = false" : "")
+                            + (ready.isDone() ? "" : notifications.hint())),
                     true);
         }
 

@@ -4,21 +4,26 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.util.concurrent.CompletableFuture;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.bridge.Site;
 
 /** Mosquitto's bridge notifications: a retained 1 or 0 on {@code notification_topic}, on both brokers. */
 final class Notifications {
-    /** Subscriptions use the highest identifiers, and QoS 2 the lowest. No other message is sent until this one is acknowledged. */
-    private static final int PACKET_ID = 0x8000;
+    /** Subscriptions use the highest identifiers, and QoS 2 the lowest. No other message uses this one. */
+    static final int PACKET_ID = 0x8000;
 
+    private static final String REMEDY = "set a notification_topic that it allows, or notifications_local_only = true";
     private static final byte UP = '1';
     private static final byte DOWN = '0';
 
     private final Site site;
     private final String topic;
     private final boolean isRemote;
+    private volatile String warning = "";
 
     /** Confined to the bridge's thread. */
     private byte localState;
@@ -28,10 +33,33 @@ final class Notifications {
     private MqttQoS qos = MqttQoS.AT_LEAST_ONCE;
     private boolean retains;
 
-    Notifications(Site site) {
+    Notifications(Site site, String clientId) {
         this.site = site;
-        topic = site.isTest() ? "" : site.settings().text("notification_topic");
+        topic = site.isTest() ? "" : topic(site.settings(), clientId);
         isRemote = !topic.isEmpty() && !site.settings().flag("notifications_local_only");
+    }
+
+    private static String topic(Table settings, String clientId) {
+        String configured = settings.text("notification_topic");
+        if (!settings.has("notifications")) {
+            return configured;
+        }
+        if (!settings.flag("notifications")) {
+            return "";
+        }
+        return configured.isEmpty()
+                ? "$SYS/broker/connection/" + clientId.replaceAll("[+#]", "_") + "/state"
+                : configured;
+    }
+
+    /** Why the server does not have the state; empty if it does. Any thread. */
+    String warning() {
+        return warning;
+    }
+
+    /** What to add to the error of a connection that the server has closed at its start. */
+    String hint() {
+        return isRemote ? "; if it refuses the notification, " + REMEDY : "";
     }
 
     void publishLocally(boolean isUp) {
@@ -87,7 +115,24 @@ final class Notifications {
     }
 
     /** Returns whether a PUBACK is that of a notification. */
-    boolean takePubAck(int packetId) {
-        return packetId == PACKET_ID && acknowledged.complete(null);
+    boolean takePubAck(MqttPubReplyMessageVariableHeader ack) {
+        if (ack.messageId() != PACKET_ID) {
+            return false;
+        }
+        int code = ack.reasonCode() & 0xFF;
+        warning = code < ReasonCode.UNSPECIFIED_ERROR.value() ? "" : refusal(Packets.words(code, ack.properties()));
+        acknowledged.complete(null);
+        return true;
+    }
+
+    /** A server that ignores the notification must not hold up the messages. */
+    void pingAnswered() {
+        if (acknowledged.complete(null)) {
+            warning = refusal("no acknowledgement");
+        }
+    }
+
+    private static String refusal(String reason) {
+        return "cannot publish its state on the server (" + reason + "); " + REMEDY;
     }
 }

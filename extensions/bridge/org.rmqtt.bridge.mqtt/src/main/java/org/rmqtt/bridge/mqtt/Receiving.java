@@ -46,6 +46,9 @@ final class Receiving {
     /** What the session there does not have yet, by the identifier of its SUBSCRIBE. */
     private final Map<Integer, InRule> unsubscribed = new HashMap<>();
 
+    /** Subscriptions whose retained messages may still be in transit. The next connection repeats them, because a session does not store QoS 0. */
+    private final Map<Integer, InRule> syncing = new HashMap<>();
+
     private final Map<Integer, CompletableFuture<Void>> unreleased = new HashMap<>();
     /** The filters of removed entries that the session there still has, by the identifier of their UNSUBSCRIBE. */
     private final Map<Integer, String> removed = new ConcurrentHashMap<>();
@@ -111,6 +114,15 @@ final class Receiving {
         return !removed.isEmpty();
     }
 
+    /** Any thread. */
+    boolean isFetching() {
+        return fetches.isActive();
+    }
+
+    void retainedArrived() {
+        syncing.clear();
+    }
+
     void unsubscribed(int packetId) {
         removed.remove(packetId);
         fetches.unsubscribed(packetId);
@@ -136,6 +148,8 @@ final class Receiving {
         answers.clear();
         // what the broker is not sure to have is taken again
         unreleased.values().removeIf(taken -> !taken.isDone() || taken.isCompletedExceptionally());
+        unsubscribed.putAll(syncing);
+        syncing.clear();
         if (!ack.isSessionPresent()) {
             beginSession();
             removed.clear();
@@ -194,7 +208,10 @@ final class Receiving {
         hasSubAck = true;
         int code = ack.payload().reasonCodes().get(0) & 0xFF;
         if (code <= 2) {
-            unsubscribed.remove(packetId);
+            InRule rule = unsubscribed.remove(packetId);
+            if (rule != null && !subscribed.isDone()) {
+                syncing.put(packetId, rule);
+            }
             trouble = unsubscribed.isEmpty() ? "" : trouble;
         } else {
             trouble = "the server refused the subscription to "

@@ -56,6 +56,10 @@ final class RetainedFetches {
         }
     }
 
+    synchronized boolean isActive() {
+        return !inFlight.isEmpty();
+    }
+
     synchronized void unsubscribed(int packetId) {
         inFlight.remove(packetId);
     }

@@ -9,11 +9,14 @@ import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
@@ -38,44 +41,31 @@ final class Sending {
     private static final int EXACT_IDS = 256;
     /** A broker of MQTT 3 cannot say how many of QoS 2 it takes; mosquitto takes 20. */
     private static final int OLD_EXACT_WINDOW = 16;
-    /** After so many tries a message goes alone, to see whether it is what ends the connection. */
+    /** After so many tries, messages start with a window of one, to see which of them ends the connection. */
     private static final int TRIES_IN_COMPANY = 2;
 
     private static final int STRIKES = 5;
-    private static final long AT_ONCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** The window of a new connection, so that a server with a rate limit does not discard a whole backlog. */
+    private static final int INITIAL_WINDOW = 100;
+
+    /** A full window wakes the bridge when it has room for several messages, so that they share a TLS record and a TCP segment. */
+    private static final int REFILL = 8;
+
+    private static final int MAX_DROPS = 5;
+
+    /** Further drops of one message say more about that message than about the rate. */
+    private static final int DROPS_WITH_BACKOFF = 2;
+
     private static final Set<Integer> NEVER = Set.of(
             ReasonCode.NOT_AUTHORIZED.value(),
             ReasonCode.TOPIC_NAME_INVALID.value(),
             ReasonCode.PAYLOAD_FORMAT_INVALID.value(),
             ReasonCode.PACKET_TOO_LARGE.value());
 
-    private static final class Flight {
-        final Parcel parcel;
-        final int packetId;
-        /** Whether the session there may know it. */
-        boolean isKnown;
-
-        boolean isReleased;
-        int tries;
-        int strikes;
-
-        Flight(Parcel parcel, int packetId) {
-            this.parcel = parcel;
-            this.packetId = packetId;
-        }
-
-        QoS qos() {
-            return packetId <= EXACT_IDS ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE;
-        }
-
-        /** Whether the server may treat another message with this identifier as a duplicate. */
-        boolean mayBeOpen() {
-            return isKnown && qos() == QoS.EXACTLY_ONCE;
-        }
-    }
-
     private final Site site;
     private final boolean isV5;
+    private final LongSupplier clock;
     private final List<OutRule> rules;
     private final PublishWriter writer;
     private final TwoWayRetained retained;
@@ -92,8 +82,21 @@ final class Sending {
     private Channel channel;
     private String host;
     private String server;
-    private ByteBuf out;
-    private List<Parcel> unanswerable = new ArrayList<>();
+    private Output output;
+    private ResponseTimer timer;
+    private SendRate rate;
+    private DropDetector drops;
+    private final NavigableSet<Flight> throttled =
+            new TreeSet<>(Comparator.comparingLong(flight -> flight.firstOffset));
+
+    /** Messages up to this offset were sent before the last backoff, and cause no other. */
+    private long backoffOffset;
+
+    private long connectedNanos;
+
+    /** The responses by which the window has grown. */
+    private long answers;
+
     private long window;
     private long mostBytes;
     private QoS mostQos;
@@ -102,10 +105,11 @@ final class Sending {
     private int openExact;
     private int leftovers;
     private boolean isWaitedFor;
+    private int refillAt;
     private Flight alone;
-    private long aloneNanos;
 
-    Sending(Site site, boolean isV5, TwoWayRetained retained) {
+    Sending(Site site, boolean isV5, TwoWayRetained retained, LongSupplier clock) {
+        this.clock = clock;
         this.retained = retained;
         this.site = site;
         this.isV5 = isV5;
@@ -117,8 +121,17 @@ final class Sending {
         return !rules.isEmpty();
     }
 
-    synchronized void connected(Channel newChannel, MqttConnAckVariableHeader ack) {
+    synchronized void connected(Channel newChannel, MqttConnAckVariableHeader ack, ResponseTimer newTimer) {
         channel = newChannel;
+        timer = newTimer;
+        output = new Output(channel, timer);
+        connectedNanos = clock.getAsLong();
+        rate = new SendRate(site.settings().number("max_publishes_per_second"), connectedNanos);
+        drops = new DropDetector();
+        throttled.clear();
+        backoffOffset = 0;
+        answers = 0;
+        flights.values().forEach(flight -> flight.firstOffset = 0);
         server = MqttLink.address(channel);
         host = server.substring(0, server.lastIndexOf(':') + 1);
         window = Packets.number(ack.properties(), MqttProperties.RECEIVE_MAXIMUM, 0xFFFF);
@@ -145,7 +158,7 @@ final class Sending {
             });
             mayHaveLeftovers = false;
         }
-        flights.values().removeIf(flight -> flight.qos().value() > mostQos.value() && !flight.isReleased);
+        flights.values().removeIf(flight -> flight.qos.value() > mostQos.value() && !flight.isReleased);
         releaseAbandoned();
     }
 
@@ -187,15 +200,21 @@ final class Sending {
             return true;
         }
         Flight flight = parcel.note() instanceof Flight noted && flights.get(noted.packetId) == noted ? noted : null;
-        QoS qos = flight == null ? rule.qos().apply(message.qos()).min(mostQos) : flight.qos();
+        QoS qos = flight == null ? rule.qos().apply(message.qos()).min(mostQos) : flight.qos;
         if (qos == QoS.EXACTLY_ONCE && mayHaveLeftovers && leftovers == 0) {
             releaseLeftovers();
         }
         // one more disconnect confirms an earlier rejection
         boolean wasRejected = flight == null && parcel.note() instanceof Flight earlier && earlier.strikes >= STRIKES;
-        boolean goesAlone = wasRejected || flight != null && flight.tries >= TRIES_IN_COMPANY;
-        if (!hasRoom(qos, goesAlone) || (flight == null && qos == QoS.EXACTLY_ONCE && !hasFreeExactId())) {
+        boolean isRepeated = flight != null && flight.tries >= TRIES_IN_COMPANY;
+        boolean goesAlone = wasRejected || isRepeated && (answers == 0 || flight.strikes > 0);
+        long now = clock.getAsLong();
+        if (!throttled.isEmpty()
+                || !rate.admits(now)
+                || !hasRoom(qos, goesAlone ? 1 : window(isRepeated, now))
+                || (flight == null && qos == QoS.EXACTLY_ONCE && !hasFreeExactId())) {
             isWaitedFor = true;
+            refillAt = open - Math.min(REFILL, open / 3);
             return false;
         }
         String topic = rule.topic().apply(parcel);
@@ -214,7 +233,7 @@ final class Sending {
             return true;
         }
         if (flight == null && qos != QoS.AT_MOST_ONCE) {
-            flight = new Flight(parcel, freeId(qos));
+            flight = new Flight(parcel, freeId(qos), qos);
             if (wasRejected) {
                 flight.tries = TRIES_IN_COMPANY;
                 flight.strikes = STRIKES - 1;
@@ -223,8 +242,9 @@ final class Sending {
         boolean retain = retains
                 && Objects.requireNonNullElse(rule.retain(), message.retain())
                 && !(rule.isTwoWay() && retained.isOvertaken(message));
+        int flags = qos.value() << 1 | (retain ? 1 : 0);
         try {
-            write(parcel, flight, topic, qos.value() << 1 | (retain ? 1 : 0));
+            write(parcel, flight, topic, flags);
         } catch (IllegalArgumentException e) {
             if (flight != null && flight.mayBeOpen()) {
                 // a retry needs the same identifier, or it could be a duplicate
@@ -237,31 +257,45 @@ final class Sending {
         if (message.retain()) {
             retained.sent(message);
         }
+        rate.sent(now);
         if (flight == null) {
-            unanswerable.add(parcel);
+            output.endAtMostOnce(parcel);
             return true;
         }
         flights.put(flight.packetId, flight);
         parcel.note(flight);
-        flight.isKnown = true;
+        transmitted(flight);
+        flight.firstOffset = flight.lastOffset;
+        flight.topic = topic;
+        flight.flags = flags;
+        flight.drops = 0;
         flight.tries++;
         open++;
         openExact += qos == QoS.EXACTLY_ONCE ? 1 : 0;
         if (goesAlone) {
             alone = flight;
-            aloneNanos = System.nanoTime();
         }
         return true;
     }
 
-    private boolean hasRoom(QoS qos, boolean goesAlone) {
+    private void transmitted(Flight flight) {
+        flight.isKnown = true;
+        flight.lastOffset = output.endRequest();
+        if (!isV5 && flight.qos == QoS.AT_LEAST_ONCE) {
+            drops.sent(flight);
+        }
+    }
+
+    /** It grows with each response. It also grows with each second, because only a later message reveals that a full window was discarded. */
+    private long window(boolean isRepeated, long now) {
+        long grown = (isRepeated ? 1 : INITIAL_WINDOW) + answers + TimeUnit.NANOSECONDS.toSeconds(now - connectedNanos);
+        return Math.min(grown, Math.min(window, 0xFFFF - EXACT_IDS - RetainedFetches.MAX_IN_FLIGHT - 1));
+    }
+
+    private boolean hasRoom(QoS qos, long limit) {
         return leftovers == 0
                 && alone == null
-                && (qos == QoS.AT_MOST_ONCE
-                        || open
-                                < (goesAlone
-                                        ? 1
-                                        : Math.min(window, 0xFFFF - EXACT_IDS - RetainedFetches.MAX_IN_FLIGHT)))
+                && (qos == QoS.AT_MOST_ONCE || open < limit)
                 && (qos != QoS.EXACTLY_ONCE || openExact < (isV5 ? EXACT_IDS : OLD_EXACT_WINDOW));
     }
 
@@ -303,7 +337,7 @@ final class Sending {
                 lastId = lastId == 0xFFFF ? EXACT_IDS + 1 : lastId + 1;
                 id = lastId;
             }
-        } while (flights.containsKey(id) || RetainedFetches.reserves(id));
+        } while (flights.containsKey(id) || RetainedFetches.reserves(id) || id == Notifications.PACKET_ID);
         return id;
     }
 
@@ -318,7 +352,7 @@ final class Sending {
             throw new RejectedException("the server rejected it, timed out or disconnected " + STRIKES
                     + " times when it was the only message in flight");
         }
-        out = out == null ? channel.alloc().buffer() : out;
+        ByteBuf out = output.buffer();
         if (flight != null && flight.isReleased) {
             out.writeByte(MqttMessageType.PUBREL.value() << 4 | 2).writeByte(2).writeShort(flight.packetId);
         } else {
@@ -332,23 +366,80 @@ final class Sending {
         }
     }
 
-    synchronized void flush() {
-        if (out != null) {
-            List<Parcel> written = unanswerable;
-            unanswerable = new ArrayList<>();
-            channel.writeAndFlush(out).addListener(done -> {
-                if (done.isSuccess()) {
-                    written.forEach(Parcel::delivered);
-                }
-            });
-            out = null;
+    /** Sends throttled messages again, in order, as far as the rate allows. */
+    synchronized void retry() {
+        long now = clock.getAsLong();
+        while (!throttled.isEmpty() && rate.admits(now)) {
+            Flight flight = throttled.pollFirst();
+            write(flight.parcel, flight, flight.topic, flight.flags);
+            transmitted(flight);
+            rate.sent(now);
+            site.repeated();
         }
+    }
+
+    synchronized void flush() {
+        if (output != null) {
+            output.flush(this::deliveredAtMostOnce);
+        }
+    }
+
+    private synchronized void deliveredAtMostOnce() {
+        if (open + leftovers == 0) {
+            timer.restart();
+        }
+    }
+
+    /** Sends a PINGREQ, and returns its end offset. */
+    synchronized long ping() {
+        output.ping();
+        flush();
+        return output.offset();
+    }
+
+    /** Whether it waits for a response, or for room in the socket. */
+    synchronized boolean isWaiting() {
+        return open + leftovers > throttled.size() || output.isWriting();
+    }
+
+    /** Call it a few times a second. */
+    synchronized void checkDrops() throws IOException {
+        if (backoffOffset > 0 && alone == null) {
+            // this server discards messages, so a PINGRESP reveals the last ones of a backlog too
+            drops.passed(timer.confirmedOffset(), clock.getAsLong());
+        }
+        for (Flight flight : drops.takeDropped(clock.getAsLong())) {
+            if (flight.drops + 1 < MAX_DROPS) {
+                throttle(flight, "no acknowledgement, although later messages got one");
+            } else {
+                flight.strikes = STRIKES;
+                land(flight)
+                        .refused("the server ignored it " + MAX_DROPS + " times while it acknowledged later messages");
+            }
+        }
+    }
+
+    private void throttle(Flight flight, String why) throws IOException {
+        boolean backsOff = ++flight.drops <= DROPS_WITH_BACKOFF && flight.lastOffset > backoffOffset;
+        if (flight.drops >= MAX_DROPS || backsOff && !rate.backOff(clock.getAsLong())) {
+            throw new IOException("the server rejected a message: " + why);
+        }
+        if (backsOff) {
+            backoffOffset = output.offset();
+            site.complain("the server throttles messages (" + why
+                    + "), and retries can reorder them; set max_publishes_per_second below its rate limit");
+        }
+        throttled.add(flight);
     }
 
     /** PUBACK, PUBREC or PUBCOMP. */
     synchronized void answered(MqttMessageType type, MqttPubReplyMessageVariableHeader answer) throws IOException {
         Flight flight = flights.get(answer.messageId());
         int code = type == MqttMessageType.PUBCOMP ? 0 : answer.reasonCode() & 0xFF;
+        timer.restart();
+        if (flight != null) {
+            timer.confirmed(flight.firstOffset);
+        }
         if (type != MqttMessageType.PUBACK) {
             qos2.answered();
         }
@@ -368,6 +459,9 @@ final class Sending {
         } else if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
             refused(flight, code, Packets.words(code, answer.properties()));
         } else {
+            long now = clock.getAsLong();
+            rate.accepted(now);
+            drops.acknowledged(flight, now);
             land(flight).delivered();
         }
     }
@@ -380,46 +474,39 @@ final class Sending {
         } else if (code == ReasonCode.PACKET_IDENTIFIER_IN_USE.value()) {
             flights.remove(flight.packetId);
             throw new IOException("the server rejected a message: " + why);
+        } else if (code == ReasonCode.QUOTA_EXCEEDED.value()) {
+            flight.isKnown = false;
+            throttle(flight, why);
         } else {
             flight.isKnown = false;
-            if (code != ReasonCode.QUOTA_EXCEEDED.value()) {
-                blame();
-            }
+            blame();
             throw new IOException("the server rejected a message: " + why);
         }
     }
 
     private Parcel land(Flight flight) {
         flights.remove(flight.packetId);
+        throttled.remove(flight);
+        // until the rate is limited, a larger window would only add to the discarded messages
+        answers += backoffOffset == 0 && drops.hasGap() ? 0 : 1;
         open--;
-        openExact -= flight.qos() == QoS.EXACTLY_ONCE ? 1 : 0;
+        openExact -= flight.qos == QoS.EXACTLY_ONCE ? 1 : 0;
         alone = alone == flight ? null : alone;
         return flight.parcel;
     }
 
     /** All answers that have come are read. */
     synchronized void goOn() {
-        if (isWaitedFor) {
+        if (isWaitedFor && open <= refillAt) {
             isWaitedFor = false;
             site.wake();
         }
     }
 
-    /** The other side has ended the connection, and has not said that the reason is its own. */
+    /** The connection has timed out or was closed, and the server has not said that the reason is its own. */
     synchronized void blame() {
-        if (alone != null && !alone.isReleased && System.nanoTime() - aloneNanos < AT_ONCE_NANOS) {
+        if (alone != null && !alone.isReleased) {
             alone.strikes++;
-        }
-    }
-
-    /** The bridge closes the connection. After a timeout, that counts against the only message in flight. */
-    synchronized void closing() {
-        // the timeout runs from the connect, which was a little earlier
-        if (alone != null
-                && !alone.isReleased
-                && System.nanoTime() - aloneNanos >= site.timeout().toNanos() / 2) {
-            alone.strikes++;
-            alone = null;
         }
     }
 }

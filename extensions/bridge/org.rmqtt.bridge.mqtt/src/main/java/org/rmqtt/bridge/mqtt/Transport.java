@@ -29,6 +29,9 @@ import org.rmqtt.bridge.settings.ServerUrl;
 record Transport(ServerUrl server) {
     private static final int MAX_HANDSHAKE_BYTES = 16 * 1024;
 
+    /** The maximum of {@code connect_timeout}, which restarts on progress, unlike the timeouts of the handlers. */
+    private static final long HANDSHAKE_MILLIS = 3_600_000;
+
     /** Servers limit the size of a frame, and a packet may span frames. */
     private static final int FRAME_BYTES = 32 * 1024;
 
@@ -62,7 +65,9 @@ record Transport(ServerUrl server) {
                 parameters.setProtocols(new String[] {"TLSv1.3"});
             }
             engine.setSSLParameters(parameters);
-            handlers.add(new SslHandler(engine));
+            SslHandler tls = new SslHandler(engine);
+            tls.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
+            handlers.add(tls);
         }
         if (isWebSocket()) {
             handlers.addAll(List.of(
@@ -101,8 +106,7 @@ record Transport(ServerUrl server) {
                 .generateOriginHeader(false)
                 .subprotocol(site.settings().text("mqtt_ver").equals("v3") ? "mqttv3.1" : "mqtt")
                 .maxFramePayloadLength(Site.maxFrameBytes())
-                .handshakeTimeoutMillis(
-                        site.settings().duration("connect_timeout").toMillis())
+                .handshakeTimeoutMillis(HANDSHAKE_MILLIS)
                 .build();
     }
 

@@ -58,6 +58,8 @@ final class TwoWayRetained {
     private long startMillis;
     private long quietMillis;
     private long lastNewMillis;
+    private long downloadMillis;
+    private long fetchMillis;
     private long endMillis;
     private long untrackedConflicts;
 
@@ -88,6 +90,7 @@ final class TwoWayRetained {
     /** The subscriptions are acknowledged. */
     synchronized void connected() {
         lastNewMillis = System.currentTimeMillis();
+        downloadMillis = lastNewMillis;
         quietMillis = QUIET_MILLIS + lastNewMillis - startMillis;
     }
 
@@ -185,19 +188,26 @@ final class TwoWayRetained {
         inlet.take(inlet.arrival(topic, null, clientId), topic, QoS.AT_LEAST_ONCE, true);
     }
 
-    /** Call it a few times a second while connected. */
-    synchronized void check() {
+    /**
+     * Call it a few times a second while connected.
+     *
+     * @param isDownloading whether the retained messages of the subscriptions are still in transit
+     * @param isFetching whether the server has yet to acknowledge a fetch
+     */
+    synchronized void check(boolean isDownloading, boolean isFetching) {
         if (endMillis != Long.MAX_VALUE || filters.isEmpty()) {
             return;
         }
         long now = System.currentTimeMillis();
-        lastNewMillis = site.inlet().isBusy() ? now : lastNewMillis;
-        isSyncing &= now - lastNewMillis <= quietMillis && now - startMillis <= MAX_PHASE_MILLIS;
+        downloadMillis = isDownloading ? now : downloadMillis;
+        fetchMillis = isFetching ? now : fetchMillis;
+        lastNewMillis = isDownloading || site.inlet().isBusy() ? now : lastNewMillis;
+        isSyncing &= now - lastNewMillis <= quietMillis && now - downloadMillis <= MAX_PHASE_MILLIS;
         // a rejected message can wait for as long as its entry has no other
         long pendingMillis = site.oldestPendingMillis();
         boolean isSettled = conflicts.advance(
                 now,
-                site.inlet().isBusy() ? Long.MAX_VALUE : quietMillis,
+                site.inlet().isBusy() || now - fetchMillis <= QUIET_MILLIS ? Long.MAX_VALUE : quietMillis,
                 millis -> now - millis > QUEUE_LAG_MILLIS && pendingMillis > millis,
                 this::delete);
         if (!isSyncing && isSettled) {

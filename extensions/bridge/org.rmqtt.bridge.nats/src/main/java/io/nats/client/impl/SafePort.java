@@ -1,9 +1,11 @@
 package io.nats.client.impl;
 
+import io.nats.client.Connection;
 import io.nats.client.support.NatsUri;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URISyntaxException;
+import java.util.concurrent.CompletableFuture;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.nats.SafeFrames;
@@ -24,8 +26,34 @@ public final class SafePort extends SocketDataPortWithWriteTimeout {
             },
             Site.maxFrameBytes());
 
+    private volatile boolean isWriting;
+
     /** The client library creates it. */
     public SafePort() {}
+
+    /** Sends a PING behind all that was published. Unlike {@link Connection#flush}, it does not wait. The result is true after the PONG. */
+    public static CompletableFuture<Boolean> ping(Connection connection) {
+        return ((NatsConnection) connection).sendPing();
+    }
+
+    @Override
+    public void write(byte[] source, int length) throws IOException {
+        isWriting = true;
+        try {
+            super.write(source, length);
+        } finally {
+            isWriting = false;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (isWriting && !socket.isClosed()) {
+            // a TLS socket would wait for the blocked write
+            socket.setSoLinger(true, 0);
+        }
+        super.close();
+    }
 
     @Override
     public void connect(NatsConnection to, NatsUri url, long timeoutNanos) throws IOException {

@@ -54,12 +54,13 @@ final class NatsIn extends NatsLink {
                     site.clientName("consumer_name_prefix") + ":" + i);
             inlet.keepReading(entry.has("remote.durable") ? durable(source) : plain(source));
         }
-        connection.flush(site.timeout());
+        roundTrip(connection);
     }
 
     @Override
-    public String trouble() {
-        return said.contains("Permissions Violation") ? said : "";
+    public String trouble() throws IOException {
+        String trouble = super.trouble();
+        return said.contains("Permissions Violation") ? said : trouble;
     }
 
     private record Source(Inlet inlet, Table entry, Placeholders topic, String clientId) {
@@ -110,7 +111,7 @@ final class NatsIn extends NatsLink {
         io.nats.client.Connection its = connection;
         return () -> {
             if (read(messages, ahead, source, known)) {
-                its.flush(site.timeout());
+                roundTrip(its);
             }
         };
     }

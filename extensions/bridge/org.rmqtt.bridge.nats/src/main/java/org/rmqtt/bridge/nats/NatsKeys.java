@@ -45,7 +45,7 @@ public final class NatsKeys {
                 @Key(name = "retain_servers_order", type = boolean.class, absent = "false"),
                 @Key(
                         name = "connection_timeout",
-                        absent = "5s",
+                        absent = "20s",
                         takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
                 @Key(
                         name = "ping_interval",

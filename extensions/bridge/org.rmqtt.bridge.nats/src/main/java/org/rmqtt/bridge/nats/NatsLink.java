@@ -7,11 +7,18 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.impl.NoOpStatistics;
 import io.nats.client.impl.SafePort;
 import io.nats.client.support.Status;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.http.HostAlias;
@@ -24,6 +31,7 @@ import org.rmqtt.bridge.settings.ServerUrl;
 /** A connection that the library does not make again: it would send newer messages before those that were lost. */
 abstract class NatsLink implements Link, ErrorListener {
     private static final int MOST_DISCOVERED = 64;
+    private static final long CHECK_MILLIS = 200;
 
     final Site site;
     volatile Connection connection;
@@ -31,6 +39,7 @@ abstract class NatsLink implements Link, ErrorListener {
     /** What the server or the library has said last on this connection. */
     volatile String said = "";
 
+    private volatile long readNanos;
     private List<String> discovered = List.of();
 
     /** The library does not shut them down when it is interrupted while it connects or closes. */
@@ -66,6 +75,15 @@ abstract class NatsLink implements Link, ErrorListener {
                 .supportUTF8Subjects()
                 .connectionTimeout(settings.duration("connection_timeout"))
                 .pingInterval(settings.duration("ping_interval"))
+                // these two limits of the library ignore progress, so checkAlive replaces them
+                .maxPingsOut(0)
+                .socketWriteTimeout(Duration.ofDays(1))
+                .statisticsCollector(new NoOpStatistics() {
+                    @Override
+                    public void registerRead(long bytes) {
+                        readNanos = System.nanoTime();
+                    }
+                })
                 .maxMessagesInOutgoingQueue(0)
                 .errorListener(this)
                 .connectionListener((which, event) -> {
@@ -128,6 +146,47 @@ abstract class NatsLink implements Link, ErrorListener {
             options.userInfo(settings.text("auth.username"), settings.text("auth.password"));
         } else if (settings.has("auth.token")) {
             options.token(settings.text("auth.token").toCharArray());
+        }
+    }
+
+    /** The size of the largest message that the server has not confirmed. */
+    long largestInFlight() {
+        return 0;
+    }
+
+    @Override
+    public String trouble() throws IOException {
+        // the library skips one ping after it has received a message
+        checkAlive(readNanos + 2 * site.settings().duration("ping_interval").toNanos());
+        return "";
+    }
+
+    /** Fails if no byte has arrived for the timeout, counted from a given time at the earliest. */
+    private void checkAlive(long sinceNanos) throws IOException {
+        long now = System.nanoTime();
+        long excess =
+                Math.min(now - sinceNanos, now - readNanos) - site.timeout().toNanos();
+        if (excess > 0 && excess > site.transferTime(largestInFlight()).toNanos()) {
+            throw new IOException("timeout: no response from the server for "
+                    + site.settings().text("timeout"));
+        }
+    }
+
+    /** Waits until the server has processed all that was sent. */
+    void roundTrip(Connection to) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        Future<Boolean> pong = SafePort.ping(to);
+        while (true) {
+            try {
+                if (!pong.get(CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+                    throw new IOException("connection lost");
+                }
+                return;
+            } catch (TimeoutException e) {
+                checkAlive(start);
+            } catch (ExecutionException | CancellationException e) {
+                throw new IOException("connection lost", e);
+            }
         }
     }
 

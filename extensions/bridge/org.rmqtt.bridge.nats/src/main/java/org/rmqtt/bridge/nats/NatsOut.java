@@ -9,6 +9,7 @@ import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.impl.Headers;
+import io.nats.client.impl.SafePort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,9 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.MissingDestinations;
@@ -40,6 +41,9 @@ final class NatsOut extends NatsLink {
     /** The server ends the connection at a line of more than 4 KB. */
     private static final int LONGEST_SUBJECT = 3900;
 
+    /** Without JetStream, a PING after this many bytes shows the progress of a backlog. */
+    private static final int PING_BYTES = 16 << 10;
+
     private static final int NOT_FOR_ACCOUNT = 10_039;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int SERVICE_UNAVAILABLE = 503;
@@ -52,6 +56,10 @@ final class NatsOut extends NatsLink {
 
     private final Map<String, Parcel> unanswered = new ConcurrentHashMap<>();
     private final List<Parcel> unconfirmed = new ArrayList<>();
+
+    /** The messages before each unanswered PING, by its number. */
+    private final Map<Long, List<Parcel>> pinged = new ConcurrentHashMap<>();
+
     private final MissingDestinations missing;
 
     /** For each entry the subject that a stream acknowledged last. */
@@ -59,6 +67,7 @@ final class NatsOut extends NatsLink {
 
     private String inbox;
     private long number;
+    private long unconfirmedBytes;
     private long lookedNanos;
     private boolean mayLook = true;
     private boolean hasWarned;
@@ -78,12 +87,14 @@ final class NatsOut extends NatsLink {
     public void begin() {
         unanswered.clear();
         unconfirmed.clear();
+        unconfirmedBytes = 0;
+        pinged.clear();
         inbox = null;
         lookedNanos = System.nanoTime() - LOOK_NANOS;
     }
 
     @Override
-    public boolean send(Parcel parcel) throws IOException, JetStreamApiException {
+    public boolean send(Parcel parcel) throws IOException, JetStreamApiException, InterruptedException {
         Entry entry = entries.get(parcel.route());
         String subject = entry.subject.fill(name -> UNFIT.matcher(
                         name.equals("local.topic")
@@ -117,14 +128,20 @@ final class NatsOut extends NatsLink {
         } else {
             connection.publish(subject, headers, payload);
             unconfirmed.add(parcel);
+            unconfirmedBytes += payload.length + headers.serializedLength();
+            if (unconfirmedBytes >= PING_BYTES) {
+                flush();
+            }
         }
         return true;
     }
 
     /** Refuses a subject that has been without a stream for long while another subject of its entry has one. */
-    private void checkStream(Parcel parcel, String subject) throws IOException, JetStreamApiException {
+    private void checkStream(Parcel parcel, String subject)
+            throws IOException, JetStreamApiException, InterruptedException {
         String other = acknowledged.get(parcel.route());
         if (other != null && missing.isOverdue(subject)) {
+            roundTrip(connection);
             JetStreamManagement streams = connection.jetStreamManagement(jetStream());
             if (!streams.getStreamNames(subject).isEmpty()) {
                 missing.found(subject);
@@ -147,7 +164,7 @@ final class NatsOut extends NatsLink {
         return inbox;
     }
 
-    private boolean isStored(String subject) throws IOException, JetStreamApiException {
+    private boolean isStored(String subject) throws IOException, JetStreamApiException, InterruptedException {
         String[] tokens = subject.split("\\.");
         if (stored.stream().anyMatch(pattern -> matches(pattern, tokens))) {
             return true;
@@ -168,7 +185,9 @@ final class NatsOut extends NatsLink {
         return false;
     }
 
-    private void lookForStreams() throws IOException, JetStreamApiException {
+    private void lookForStreams() throws IOException, JetStreamApiException, InterruptedException {
+        // request_timeout must not include the upload of the backlog
+        roundTrip(connection);
         try {
             connection.jetStreamManagement(jetStream()).getStreams().stream()
                     .map(StreamInfo::getConfiguration)
@@ -244,11 +263,28 @@ final class NatsOut extends NatsLink {
     }
 
     @Override
-    public void flush() throws TimeoutException, InterruptedException {
-        if (!unconfirmed.isEmpty()) {
-            connection.flush(site.timeout());
-            unconfirmed.forEach(Parcel::delivered);
-            unconfirmed.clear();
+    public void flush() {
+        if (unconfirmed.isEmpty()) {
+            return;
         }
+        List<Parcel> batch = List.copyOf(unconfirmed);
+        long ping = ++number;
+        unconfirmed.clear();
+        unconfirmedBytes = 0;
+        pinged.put(ping, batch);
+        SafePort.ping(connection).thenAccept(isAnswered -> {
+            if (isAnswered && pinged.remove(ping) != null) {
+                batch.forEach(Parcel::delivered);
+            }
+        });
+    }
+
+    @Override
+    long largestInFlight() {
+        return Stream.concat(
+                        unanswered.values().stream(), pinged.values().stream().flatMap(List::stream))
+                .mapToLong(parcel -> parcel.message().payload().length)
+                .max()
+                .orElse(0);
     }
 }

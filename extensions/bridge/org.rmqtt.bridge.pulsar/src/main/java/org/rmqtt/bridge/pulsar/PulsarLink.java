@@ -25,6 +25,10 @@ import org.rmqtt.bridge.settings.ServerUrl;
 abstract class PulsarLink implements Link {
     static final String LOST = "connection lost";
 
+    // Pulsar's defaults
+    private static final int KEEP_ALIVE_SECONDS = 30;
+    private static final int MAX_MESSAGE_BYTES = 5 << 20;
+
     final Site site;
     PulsarClient client;
     Inlet inlet;
@@ -53,6 +57,13 @@ abstract class PulsarLink implements Link {
                 .enableTlsHostnameVerification(settings.flag("tls_hostname_verification_enabled"));
         // the window bounds what goes out, and a producer that is full would let later messages overtake
         builder.memoryLimit(site.isEgress() ? 0 : 32, SizeUnit.MEGA_BYTES);
+        if (settings.has("min_bytes_per_second")) {
+            // a ping waits behind a message; only on request, because this also delays the failover from a dead broker
+            builder.keepAliveInterval(
+                    KEEP_ALIVE_SECONDS
+                            + (int) site.transferTime(MAX_MESSAGE_BYTES).toSeconds(),
+                    TimeUnit.SECONDS);
+        }
         if (settings.has("cert_chain_file")) {
             builder.tlsTrustCertsFilePath(
                     site.file(settings.text("cert_chain_file")).toString());

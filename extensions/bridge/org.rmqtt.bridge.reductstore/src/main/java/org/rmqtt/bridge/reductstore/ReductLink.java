@@ -96,8 +96,17 @@ final class ReductLink implements Link {
 
     /** Fails unless the status is 200 or one of these. */
     HttpResponse<byte[]> call(HttpRequest.Builder request, int... expected) throws IOException, InterruptedException {
+        HttpRequest built = request.build();
+        // the labels of a batch are headers
+        long bytes = built.bodyPublisher()
+                        .map(HttpRequest.BodyPublisher::contentLength)
+                        .orElse(0L)
+                + built.headers().map().values().stream()
+                        .flatMap(List::stream)
+                        .mapToLong(String::length)
+                        .sum();
         CompletableFuture<HttpResponse<byte[]>> call =
-                HttpCalls.send(client, request.build(), site.timeout(), MOST_BODY_BYTES, timer);
+                HttpCalls.send(client, built, site.timeout().plus(site.transferTime(bytes)), MOST_BODY_BYTES, timer);
         try {
             HttpResponse<byte[]> answer = call.get();
             if (answer.statusCode() != 200

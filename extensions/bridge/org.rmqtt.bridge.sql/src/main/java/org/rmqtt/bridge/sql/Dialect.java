@@ -92,12 +92,14 @@ enum Dialect {
         }
     }
 
-    void beginTransaction(Connection connection, long timeoutSeconds) throws SQLException {
+    /** PostgreSQL counts a transaction as idle while it receives a statement. */
+    void beginTransaction(Connection connection, long timeoutSeconds, long transferSeconds) throws SQLException {
         if (this == POSTGRESQL) {
             execute(
                     connection,
                     "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCAL TIME ZONE 'UTC'; SET LOCAL idle_in_transaction_session_timeout = '"
-                            + timeoutSeconds + "s'; SET LOCAL lock_timeout = '" + timeoutSeconds + "s'");
+                            + (timeoutSeconds + transferSeconds) + "s'; SET LOCAL lock_timeout = '" + timeoutSeconds
+                            + "s'");
         }
     }
 

@@ -32,6 +32,7 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
     private static final int MAX_BATCH_ROWS = 4096;
     private static final int MAX_BATCH_BYTES = 4 << 20;
     private static final int VALUE_OVERHEAD = 128;
+    private static final long MAX_TRANSFER_SECONDS = TimeUnit.DAYS.toSeconds(1);
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** The rows of one message. */
@@ -48,6 +49,9 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
     private String ownId;
     private long maxRowBytes;
     private long pingedNanos;
+
+    /** The URL may set it; 0 for none. */
+    private int socketTimeoutMillis;
 
     SqlLink(Site site) {
         super(site, MAX_BATCH_ROWS, MAX_BATCH_BYTES);
@@ -82,6 +86,7 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
 
     @Override
     public void begin() throws SQLException, IOException {
+        socketTimeoutMillis = connection.getNetworkTimeout();
         maxRowBytes = dialect.prepare(connection, timeoutSeconds);
         PositionLog.createTable(connection, dialect, positionTable);
         for (TargetTable table : tables) {
@@ -90,7 +95,7 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
         connection.setAutoCommit(false);
         ownId = ownId(site.dataDir().resolve("sql-bridge-id"));
         // also in a cluster, where the node first drains the queue that it had before it joined
-        dialect.beginTransaction(connection, timeoutSeconds);
+        dialect.beginTransaction(connection, timeoutSeconds, 0);
         position("").lock(connection);
         connection.commit();
     }
@@ -164,8 +169,12 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
     private void transaction(List<Item> batch, boolean commits)
             throws SQLException, UnavailableException, InterruptedException, ExecutionException {
         PositionLog position = position(site.sharedCluster());
-        dialect.beginTransaction(connection, timeoutSeconds);
+        long transferSeconds =
+                Math.min(MAX_TRANSFER_SECONDS, transferTime(batch).toSeconds());
+        extendSocketTimeout(0);
+        dialect.beginTransaction(connection, timeoutSeconds, transferSeconds);
         position.lock(connection);
+        extendSocketTimeout(transferSeconds);
         try (InsertBatch inserts = new InsertBatch(connection, dialect)) {
             Set<Long> ids = new LinkedHashSet<>();
             for (Item item : batch) {
@@ -194,6 +203,13 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
         }
     }
 
+    private void extendSocketTimeout(long seconds) throws SQLException {
+        if (socketTimeoutMillis > 0) {
+            connection.setNetworkTimeout(
+                    Runnable::run, (int) Math.min(Integer.MAX_VALUE, socketTimeoutMillis + 1000 * seconds));
+        }
+    }
+
     /** Unique for a message and an entry, on any node. The number of a will can recur after a restart, so its time is included. */
     private static long id(Parcel parcel) {
         Message message = parcel.message();
@@ -205,6 +221,7 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
     public String trouble() throws SQLException {
         if (System.nanoTime() - pingedNanos > PING_NANOS) {
             pingedNanos = System.nanoTime();
+            extendSocketTimeout(0);
             if (!connection.isValid(timeoutSeconds)) {
                 throw new SQLException("the server closed the connection");
             }

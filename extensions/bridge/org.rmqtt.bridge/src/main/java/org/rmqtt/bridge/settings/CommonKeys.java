@@ -57,6 +57,10 @@ public final class CommonKeys {
                         takes = @Takes(value = DURATION, from = "10ms", to = "1h")),
                 @Key(name = "timeout", absent = "15s", takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
                 @Key(
+                        name = "min_bytes_per_second",
+                        absent = "2KB",
+                        takes = @Takes(value = SIZE, from = "100", to = "1GB")),
+                @Key(
                         name = "dead_letter_topic",
                         takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),
                 @Key(

@@ -1,0 +1,156 @@
+package org.rmqtt.bridge.mqtt;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttDecoder;
+import io.netty.handler.codec.mqtt.MqttEncoder;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.DoubleSupplier;
+import org.rmqtt.api.mqtt.ReasonCode;
+
+/**
+ * An MQTT server with a persistent session. It ignores topics that contain "ignored", and acknowledges "late" ones after the next message. It rejects
+ * "bad" ones, which in MQTT 3 closes the connection.
+ */
+final class ModelServer {
+    final List<String> accepted = new ArrayList<>();
+    MqttConnectMessage connect;
+    int publishes;
+    int receiveMaximum = 0xFFFF;
+
+    /** A token bucket that holds one second. MQTT 3 discards the excess silently. */
+    double messagesPerSecond = 1e9;
+
+    /** How many messages of 1,000 bytes follow each SUBACK. */
+    int retained;
+
+    private final DoubleSupplier seconds;
+    private final Set<Integer> unreleased = new HashSet<>();
+    private final List<MqttMessage> late = new ArrayList<>();
+    private EmbeddedChannel channel;
+    private double tokens;
+    private double refilled = -1;
+
+    ModelServer(DoubleSupplier seconds) {
+        this.seconds = seconds;
+    }
+
+    EmbeddedChannel accept() {
+        channel = new EmbeddedChannel(
+                MqttEncoder.INSTANCE, new MqttDecoder(Packets.LARGEST), new SimpleChannelInboundHandler<MqttMessage>() {
+                    @Override
+                    protected void channelRead0(ChannelHandlerContext context, MqttMessage packet) {
+                        if (channel.isOpen()) {
+                            serve(packet);
+                        }
+                    }
+                });
+        return channel;
+    }
+
+    void publish(String topic, int bytes) {
+        channel.writeOutbound(MqttMessageBuilders.publish()
+                .topicName(topic)
+                .qos(MqttQoS.AT_MOST_ONCE)
+                .payload(Unpooled.wrappedBuffer(new byte[bytes]))
+                .build());
+    }
+
+    private void serve(MqttMessage packet) {
+        switch (packet.fixedHeader().messageType()) {
+            case CONNECT -> connected((MqttConnectMessage) packet);
+            case PUBLISH -> published((MqttPublishMessage) packet);
+            case SUBSCRIBE -> subscribed((MqttSubscribeMessage) packet);
+            case PINGREQ -> channel.writeOutbound(MqttMessage.PINGRESP);
+            case PUBREL -> {
+                int id = ((MqttMessageIdVariableHeader) packet.variableHeader()).messageId();
+                unreleased.remove(id);
+                channel.writeOutbound(Packets.answer(MqttMessageType.PUBCOMP, id));
+            }
+            default -> throw new AssertionError(packet);
+        }
+    }
+
+    private void connected(MqttConnectMessage packet) {
+        MqttProperties properties = new MqttProperties();
+        Packets.put(properties, MqttProperties.RECEIVE_MAXIMUM, receiveMaximum);
+        channel.writeOutbound(MqttMessageBuilders.connAck()
+                .returnCode(MqttConnectReturnCode.CONNECTION_ACCEPTED)
+                .sessionPresent(connect != null)
+                .properties(properties)
+                .build());
+        connect = packet;
+    }
+
+    private void subscribed(MqttSubscribeMessage packet) {
+        String filter = packet.payload().topicSubscriptions().get(0).topicFilter();
+        if (!filter.contains("ignored")) {
+            channel.writeOutbound(MqttMessageBuilders.subAck()
+                    .packetId(packet.variableHeader().messageId())
+                    .addGrantedQos(MqttQoS.AT_LEAST_ONCE)
+                    .build());
+            for (int i = 0; i < retained; i++) {
+                publish(filter.replace("#", "" + i), 1000);
+            }
+        }
+    }
+
+    private void published(MqttPublishMessage packet) {
+        String topic = packet.variableHeader().topicName();
+        boolean isV5 = connect.variableHeader().version() == 5;
+        publishes++;
+        tokens = Math.min(messagesPerSecond, tokens + messagesPerSecond * (seconds.getAsDouble() - refilled));
+        refilled = seconds.getAsDouble();
+        if (topic.contains("ignored") || (tokens < 1 && !isV5)) {
+            return;
+        }
+        if (tokens < 1) {
+            answer(packet, ReasonCode.QUOTA_EXCEEDED);
+        } else if (!topic.contains("bad")) {
+            tokens--;
+            if (packet.fixedHeader().qosLevel() != MqttQoS.EXACTLY_ONCE
+                    || unreleased.add(packet.variableHeader().packetId())) {
+                accepted.add(topic);
+            }
+            answer(packet, ReasonCode.SUCCESS);
+        } else if (isV5) {
+            answer(packet, ReasonCode.NOT_AUTHORIZED);
+        } else {
+            channel.close().syncUninterruptibly();
+        }
+    }
+
+    private void answer(MqttPublishMessage packet, ReasonCode code) {
+        MqttQoS qos = packet.fixedHeader().qosLevel();
+        if (qos == MqttQoS.AT_MOST_ONCE) {
+            return;
+        }
+        int id = packet.variableHeader().packetId();
+        MqttMessageType type = qos == MqttQoS.EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK;
+        late.add(
+                0,
+                new MqttMessage(
+                        Packets.answer(type, id).fixedHeader(),
+                        new MqttPubReplyMessageVariableHeader(id, (byte) code.value(), MqttProperties.NO_PROPERTIES)));
+        if (!packet.variableHeader().topicName().contains("late")) {
+            channel.writeOutbound(late.toArray());
+            late.clear();
+        }
+    }
+}
