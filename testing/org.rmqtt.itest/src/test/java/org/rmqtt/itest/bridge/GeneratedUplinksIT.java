@@ -26,11 +26,9 @@ import org.rmqtt.bench.cluster.DelayProxy;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
-import org.rmqtt.test.support.Seeds;
 import org.rmqtt.test.support.UplinkCase;
 
 /** Measures MQTT bridges with default settings on generated links to Mosquitto, all at the same time. The links limit the speed, and not the CPU. */
-@Tag("long")
 @Tag("soak")
 class GeneratedUplinksIT {
     private static final String PLUGIN = "egress-mqtt";
@@ -53,7 +51,8 @@ class GeneratedUplinksIT {
                     .serverPort(ports.get("tcp"))
                     .buildAsync();
             reader.connect().join();
-            for (long seed : Seeds.rounds("rmqtt.uplinks", 48)) {
+            // the links of the results in the manual; the simulation draws new ones
+            for (long seed = 1; seed <= Integer.getInteger("rmqtt.uplinks", 48); seed++) {
                 runs.add(new Run(UplinkCase.of(seed), Integer.toString(runs.size())));
             }
             String bridges = runs.stream().map(Run::settings).collect(Collectors.joining());

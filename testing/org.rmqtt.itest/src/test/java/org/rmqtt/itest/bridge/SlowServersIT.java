@@ -25,7 +25,6 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Tools;
 
 /** The bridges besides MQTT deliver a message that takes longer than their timeouts, and then notice that the same link is dead. */
-@Tag("long")
 @Tag("soak")
 class SlowServersIT {
     private static final int BYTES_PER_SECOND = 20_000;
