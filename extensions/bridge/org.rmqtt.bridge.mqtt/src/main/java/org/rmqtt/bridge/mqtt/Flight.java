@@ -14,6 +14,9 @@ final class Flight {
 
     boolean isReleased;
 
+    /** Whether a later retained message of its topic was sent, which a retry must not replace. */
+    boolean isSuperseded;
+
     /** On how many connections it was sent. */
     int tries;
 

@@ -10,7 +10,9 @@ import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
@@ -70,6 +72,10 @@ final class Sending {
     private final PublishWriter writer;
     private final TwoWayRetained retained;
     private final IntObjectMap<Flight> flights = new IntObjectHashMap<>();
+
+    /** The latest retained message of each remote topic, while it is in flight. */
+    private final Map<String, Flight> latestRetained = new HashMap<>();
+
     private int lastId = EXACT_IDS;
     private int lastExactId;
     private boolean hasExplained;
@@ -160,6 +166,7 @@ final class Sending {
         }
         flights.values().removeIf(flight -> flight.qos.value() > mostQos.value() && !flight.isReleased);
         releaseAbandoned();
+        latestRetained.values().removeIf(flight -> flights.get(flight.packetId) != flight);
     }
 
     /** Ends the QoS 2 exchanges of messages that have become dead letters. The PUBCOMP frees the identifier. */
@@ -256,6 +263,12 @@ final class Sending {
         }
         if (message.retain()) {
             retained.sent(message);
+        }
+        if (retain && parcel.note() == null) {
+            Flight earlier = flight == null ? latestRetained.remove(topic) : latestRetained.put(topic, flight);
+            if (earlier != null) {
+                earlier.isSuperseded = true;
+            }
         }
         rate.sent(now);
         if (flight == null) {
@@ -360,7 +373,8 @@ final class Sending {
                     out,
                     parcel,
                     topic,
-                    flags | (flight != null && flight.isKnown ? 8 : 0),
+                    (flight != null && flight.isSuperseded ? flags & ~1 : flags)
+                            | (flight != null && flight.isKnown ? 8 : 0),
                     flight == null ? 0 : flight.packetId,
                     mostBytes);
         }
@@ -487,6 +501,7 @@ final class Sending {
     private Parcel land(Flight flight) {
         flights.remove(flight.packetId);
         throttled.remove(flight);
+        latestRetained.remove(flight.topic, flight);
         // until the rate is limited, a larger window would only add to the discarded messages
         answers += backoffOffset == 0 && drops.hasGap() ? 0 : 1;
         open--;

@@ -18,8 +18,10 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleSupplier;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -30,6 +32,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
  */
 final class ModelServer {
     final List<String> accepted = new ArrayList<>();
+    final Map<String, Integer> retainedSizes = new HashMap<>();
     MqttConnectMessage connect;
     int publishes;
     int receiveMaximum = 0xFFFF;
@@ -127,6 +130,9 @@ final class ModelServer {
             if (packet.fixedHeader().qosLevel() != MqttQoS.EXACTLY_ONCE
                     || unreleased.add(packet.variableHeader().packetId())) {
                 accepted.add(topic);
+                if (packet.fixedHeader().isRetain()) {
+                    retainedSizes.put(topic, packet.payload().readableBytes());
+                }
             }
             answer(packet, ReasonCode.SUCCESS);
         } else if (isV5) {

@@ -46,6 +46,22 @@ class ThrottlingTest {
         assertThat(uplink.server.publishes).isEqualTo(topics.size());
     }
 
+    @ParameterizedTest
+    @CsvSource({"v4, false", "v5, false", "v4, true", "v5, true"})
+    void aRetryIsRetainedUnlessALaterValueHasOvertakenIt(String version, boolean isOvertaken) {
+        SimulatedUplink uplink = new SimulatedUplink(
+                8000, 3000, "mqtt_ver=" + version, "entries.0.remote.topic=state", "entries.0.remote.retain=true");
+        uplink.server.messagesPerSecond = 1;
+        uplink.run(5);
+        uplink.publish("accepted", 1, 1, 1);
+        uplink.publish("throttled", 1, 1, 2);
+        uplink.run(2);
+        uplink.publish("later", isOvertaken ? 1 : 0, 1, 3);
+        uplink.runUntil(() -> uplink.driver.site.queue().messages() == 0);
+        assertThat(uplink.server.publishes).isEqualTo(uplink.server.accepted.size() + 1);
+        assertThat(uplink.server.retainedSizes).containsEntry("state", isOvertaken ? 3 : 2);
+    }
+
     @Test
     void acknowledgementsOutOfOrderAreNoThrottling() {
         SimulatedUplink uplink = new SimulatedUplink(128, 100);
