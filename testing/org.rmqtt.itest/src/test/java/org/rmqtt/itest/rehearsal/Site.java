@@ -261,6 +261,8 @@ final class Site implements AutoCloseable {
 
     private static void awaitHealth(Node node, String probe) {
         Await.await(node.name + " is " + probe)
+                // three secured nodes need more than a minute of CPU time to start, beside other tests
+                .atMost(Await.TIMEOUT.multipliedBy(3))
                 .failFast(node.name + " has exited", () -> !node.isRunning())
                 .ignoreExceptions()
                 .untilAsserted(() -> node.call("GET", "/health/" + probe, null));
