@@ -333,7 +333,11 @@ final class Outlet {
 
     /** Records an ambiguous error, and returns whether it has lasted long enough to suspect a message. */
     boolean persists(List<Parcel> batch, String error) {
-        return transientErrors.persists(error, batch.get(0).attempts, batch.size());
+        boolean persists = transientErrors.persists(error, batch.get(0).attempts, batch.size());
+        if (persists && batch.size() == 1) {
+            batch.get(0).ambiguousError = error;
+        }
+        return persists;
     }
 
     /** The link has failed. Returns whether that makes a message a suspect, whose backoff then replaces that of the link. */
@@ -371,7 +375,7 @@ final class Outlet {
             Suspects entry = suspects.get(parcel.route());
             String rejection = parcel.rejection;
             if (rejection == null) {
-                transientErrors.accepted(parcel.isAmbiguous);
+                transientErrors.accepted(parcel.ambiguousError);
                 entry.accepted(parcel, now);
                 continue;
             }

@@ -53,6 +53,9 @@ public final class Parcel {
     /** Whether its last failure was one that outages cause too, such as status 502 or a closed connection. */
     volatile boolean isAmbiguous;
 
+    /** The ambiguous error that has last made it a suspect; empty if none has. */
+    String ambiguousError = "";
+
     FailurePolicy.Attempts attempts = new FailurePolicy.Attempts();
 
     /** Whether it was rejected, or was in flight when the link failed. */

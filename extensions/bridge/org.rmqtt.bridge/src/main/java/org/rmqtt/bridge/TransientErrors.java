@@ -20,7 +20,7 @@ final class TransientErrors {
     private static final int MAX_PASSING_FAILURES = 8;
 
     /** Even then, one of this many gets retries, in case a bad message uses up a rate limit. Odd, because probes alternate. */
-    private static final int FAILURES_PER_CHECK = 63;
+    private static final int FAILURES_PER_CHECK = 15;
 
     private int maxRetries = MIN_RETRIES;
     private int retries;
@@ -55,15 +55,16 @@ final class TransientErrors {
         retries = 0;
     }
 
-    /** The server has accepted a message, perhaps one that an ambiguous error had made a suspect. */
-    void accepted(boolean wasSuspect) {
+    /** The server has accepted a message, which had been a suspect for {@code earlierError} unless that is empty. */
+    void accepted(String earlierError) {
+        boolean wasSuspect = !earlierError.isEmpty();
         if (retries > 0 || wasSuspect) {
-            passingError = lastError;
+            passingError = retries > 0 ? lastError : earlierError;
             acceptedSincePassing = 0;
         } else if (++acceptedSincePassing == MEMORY) {
             passingError = "";
         }
-        if (wasSuspect && !persistentError.isEmpty()) {
+        if (wasSuspect && earlierError.equals(persistentError)) {
             // the search began too early: a rate limit may have a longer period
             persistentError = "";
             maxRetries = Math.min(MAX_RETRIES, 2 * maxRetries);

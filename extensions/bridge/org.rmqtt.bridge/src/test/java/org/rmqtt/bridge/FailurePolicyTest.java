@@ -192,6 +192,22 @@ class FailurePolicyTest {
     }
 
     @Test
+    void anOutageDoesNotSlowDownTheSearchForBadMessagesWithAnotherError() {
+        ModelBridge bridge = new ModelBridge(Kind.TRANSACTIONS, 100);
+        bridge.messageFailure = Failure.SERVER_ERROR;
+        bridge.isFailing = () -> bridge.now < 300 * SECOND;
+        for (int i = 0; i < 10; i++) {
+            bridge.publish("a", List.of("bad" + i));
+            bridge.publish("a", numbered("m" + i + "-", 3));
+        }
+
+        bridge.run(360 * SECOND);
+
+        assertThat(bridge.written).hasSize(30);
+        assertThat(bridge.deadLetters()).hasSize(10);
+    }
+
+    @Test
     void aBatchThatIsTooSlowShrinks() {
         ModelBridge bridge = new ModelBridge(Kind.TRANSACTIONS, 4096);
         bridge.publish("a", numbered("fast", 20_000));
