@@ -12,6 +12,7 @@ import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -261,7 +262,8 @@ public final class LogSettings implements Runnable {
         String file = data.resolve(config.dir()).resolve(config.file()).toString();
         Appender<ILoggingEvent> console = console(logback, settings);
         console.start();
-        return new LogFile(logback, file, encoder(logback, settings), console, consoleHasAll);
+        LogFile appender = new LogFile(logback, file, encoder(logback, settings), console, consoleHasAll);
+        return new StallGuard(logback, appender, console, consoleHasAll, Duration.ofSeconds(1));
     }
 
     private static Encoder<ILoggingEvent> encoder(LoggerContext logback, Checked settings) {
