@@ -21,6 +21,9 @@ final class Witnesses {
     private static final String SUBJECT = "rmqtt.witness";
     private static final long ANSWER_MILLIS = 1000;
 
+    /** Only another node can reveal an outdated journal, and a busy machine may not answer in time. */
+    private static final long FIRST_ANSWER_MILLIS = 10_000;
+
     private final ClusterClock clock;
     private final StorageIdentity storage;
     /** The nodes whose clocks are being measured. */
@@ -75,7 +78,8 @@ final class Witnesses {
                 && !clock.confirm(node, heartbeat.getWallMillis())
                 && current != null
                 && measuring.add(node)) {
-            ask(current, node).whenComplete((witness, failure) -> measuring.remove(node));
+            ask(current, node, clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS))
+                    .whenComplete((witness, failure) -> measuring.remove(node));
         }
         storage.witness(node, new StorageIdentity.Version(heartbeat.getStore(), heartbeat.getStoreVersion()));
     }
@@ -90,19 +94,27 @@ final class Witnesses {
         if (current == null) {
             return Operations.DONE;
         }
-        return Futures.forAll(List.copyOf(current.peers()), (node, done) -> ask(current, node)
-                .thenAccept(witness -> storage.compare(
-                        node, new StorageIdentity.Version(witness.getStore(), witness.getStoreVersion())))
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        CompletableFuture<?> timeout = CompletableFuture.allOf(
+                clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS),
+                clock.withTimeout(answered, false, FIRST_ANSWER_MILLIS));
+        return Futures.forAll(List.copyOf(current.peers()), (node, done) -> ask(current, node, timeout)
+                .thenAccept(witness -> {
+                    storage.compare(node, new StorageIdentity.Version(witness.getStore(), witness.getStoreVersion()));
+                    if (witness.getWallMillis() != 0) {
+                        answered.complete(true);
+                    }
+                })
                 .whenComplete((learnt, failure) -> done.run()));
     }
 
     /** Measures a node's clock. The round trip bounds the error, and may exceed the timeout in an overloaded process. */
-    private CompletableFuture<WitnessProto> ask(PeerNetwork current, long node) {
+    private CompletableFuture<WitnessProto> ask(PeerNetwork current, long node, CompletableFuture<?> timeout) {
         long start = clock.nanoTime();
         CompletableFuture<byte[]> response = current.ask(node, SUBJECT, new byte[0])
                 .exceptionally(failure -> new byte[0])
                 .toCompletableFuture();
-        return clock.withTimeout(response, new byte[0], ANSWER_MILLIS).thenApply(bytes -> {
+        return response.applyToEither(timeout.thenApply(over -> new byte[0]), bytes -> {
             WitnessProto witness = parse(node, bytes);
             if (clock.nanoTime() - start <= TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS)) {
                 clock.adopt(witness.getClusterMillis());

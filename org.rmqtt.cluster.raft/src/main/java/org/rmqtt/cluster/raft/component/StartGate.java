@@ -3,6 +3,7 @@ package org.rmqtt.cluster.raft.component;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.cluster.raft.formation.Greeting;
 import org.rmqtt.cluster.raft.formation.Identity;
@@ -12,16 +13,30 @@ import org.rmqtt.cluster.raft.settings.RaftSettings;
 /**
  * Asks the other nodes before the Raft server starts whether it may. That of a release that does not know the level of its
  * cluster must not: it could vote and store, but not apply. Nor must that of a disk that was removed: the leader would end it
- * again and again. Who does not answer in a second is not waited for: then the state refuses when it meets what it does not
+ * again and again. One that answers too late is not waited for: then the state refuses when it meets what it does not
  * know, and the question of removal is repeated until a leader is known. Confined to the thread of {@link ClusterNode}.
  */
 final class StartGate {
     private static final long ROUND = 1_000_000_000L;
 
+    /** Only another node can reveal a log that was restored from a snapshot, and a busy machine may not answer within a round. */
+    private static final long FIRST_ANSWER = 10 * ROUND;
+
+    private final LongSupplier nanoTime;
+    private long startNanos;
+    private long roundNanos;
     private Greetings round;
     private boolean expelled;
     private boolean isUnconfirmed;
     private Greetings lastRound;
+
+    StartGate() {
+        this(System::nanoTime);
+    }
+
+    StartGate(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
 
     /** The highest commit index that the other nodes remembered of a peer when they were last asked, or -1. */
     long reportedCommit(Identity own) {
@@ -90,14 +105,28 @@ final class StartGate {
 
     /** Starts a round unless one is open; returns it once it has finished, and null until then. */
     private Greetings poll(Identity own, RaftSettings settings, PeerNetwork network) {
+        long now = nanoTime.getAsLong();
         if (round == null) {
-            round = Greetings.ask(own, settings, network, ROUND);
+            startNanos = now;
+            ask(own, settings, network);
         }
-        if (round.isOpen()) {
+        boolean isLate = now - roundNanos >= ROUND;
+        boolean awaitsWitness = round.reportedCommit(own) < 0 && now - startNanos < FIRST_ANSWER;
+        if (round.isOpen() && (!isLate || awaitsWitness)) {
+            return null;
+        }
+        if (isLate && awaitsWitness && round.answers().isEmpty() && !round.isListedNowhere()) {
+            // the connections have timed out, whereas a node that is not running refuses them at once
+            ask(own, settings, network);
             return null;
         }
         Greetings finished = round;
         round = null;
         return finished;
+    }
+
+    private void ask(Identity own, RaftSettings settings, PeerNetwork network) {
+        roundNanos = nanoTime.getAsLong();
+        round = Greetings.ask(own, settings, network, FIRST_ANSWER);
     }
 }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -14,6 +17,7 @@ import org.rmqtt.api.cluster.NotListedException;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.cluster.raft.formation.Greeting;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.server.Replica;
 import org.rmqtt.cluster.raft.settings.RaftConfig;
@@ -75,5 +79,49 @@ class StartGateTest {
     void aNodeThatMeetsSilenceIsNotSureOfIt() throws IOException {
         assertThat(standing(Map.of(2L, new NotListedException("no"), 3L, new IOException("connection refused"))))
                 .contains(Standing.UNKNOWN);
+    }
+
+    private long seconds;
+    private final StartGate timedGate = new StartGate(() -> seconds * 1_000_000_000L);
+    private final List<CompletableFuture<byte[]>> requests = new ArrayList<>();
+
+    private Optional<Standing> standingAt(long time) throws IOException {
+        seconds = time;
+        PeerNetwork network = (PeerNetwork) Proxy.newProxyInstance(
+                PeerNetwork.class.getClassLoader(), new Class<?>[] {PeerNetwork.class}, (proxy, method, args) -> {
+                    requests.add(new CompletableFuture<>());
+                    return requests.get(requests.size() - 1);
+                });
+        return timedGate.standing(member, SETTINGS, network, replica);
+    }
+
+    private void answerWithCommit(long index) {
+        Identity other = Identity.fresh(3).in(member.cluster(), Map.of());
+        requests.get(requests.size() - 1)
+                .complete(new Greeting(other, "", 1, List.of(), OptionalLong.of(index)).toBytes());
+    }
+
+    @Test
+    void aBusyMachineWaitsForTheAnswerThatRevealsAnOutdatedLog() throws IOException {
+        assertThat(standingAt(0)).isEmpty();
+        assertThat(standingAt(2)).isEmpty();
+        requests.forEach(request -> request.completeExceptionally(new IOException("timeout")));
+        assertThat(standingAt(3)).isEmpty();
+        answerWithCommit(77);
+        assertThat(standingAt(6)).isPresent();
+        assertThat(timedGate.reportedCommit(member)).isEqualTo(77);
+    }
+
+    @Test
+    void oneSilentNodeDelaysTheStartByASecond() throws IOException {
+        assertThat(standingAt(0)).isEmpty();
+        answerWithCommit(77);
+        assertThat(standingAt(1)).isPresent();
+    }
+
+    @Test
+    void theWaitEndsWithoutAnyAnswer() throws IOException {
+        assertThat(standingAt(0)).isEmpty();
+        assertThat(standingAt(10)).contains(Standing.UNKNOWN);
     }
 }

@@ -254,6 +254,30 @@ class LostDisksTest extends ClusterScenario {
                 .allMatch(node -> node.broker().runtime().retained("r", 0, 10).isEmpty());
     }
 
+    @Seeded
+    void anOldSnapshotIsNoticedAlthoughTheOtherNodesAnswerLate(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        publish(publisher, "t", "one");
+        Map<String, byte[]> snapshot = cluster.node(1).disk().snapshot();
+        publish(publisher, "t", "two");
+        cluster.scheduler().runFor(3500);
+
+        cluster.node(1).kill();
+        cluster.node(1).disk().restore(snapshot);
+        cluster.expectDamage();
+        cluster.node(1).start();
+        List<SimNode> others = cluster.nodes().subList(1, 3);
+        others.forEach(node -> node.process().setStalled("timer", true));
+        until(
+                "the node is joining",
+                () -> broker(1) != null && broker(1).cluster().isJoining());
+        cluster.scheduler().runFor(3000);
+        others.forEach(node -> node.process().setStalled("timer", false));
+
+        until("the node is ready", cluster.node(1)::isReady);
+        assertThat(cluster.coverage().reached()).anyMatch(line -> line.contains("not trusted as a replica"));
+    }
+
     private void retain(String text) {
         publisher.publish(new SimClient.Published("r", text, QoS.AT_LEAST_ONCE, true, 0));
         until("the message is retained", publisher::isQuiet);
