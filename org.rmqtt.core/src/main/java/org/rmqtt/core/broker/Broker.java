@@ -178,6 +178,7 @@ public final class Broker implements AutoCloseable {
 
         cluster.stateMachine().measureSnapshotsIn(keeper.storeSize());
         memory.state().measureWith(stateMeter);
+        limits.findWithdrawalWith(cluster::isWithdrawn);
         limits.findSessionsWith(clientId -> routing.current().hasClient(clientId));
         loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
         connections.forEach(LoopConnections::start);

@@ -90,6 +90,21 @@ public final class BrokerComponent {
         @Takes(value = Takes.Form.DURATION, from = "0s", to = "3650d")
         String finalize__after() default "24h";
 
+        /** When a disk counts as slow. */
+        @AttributeDefinition(
+                name = "Slow disk latency",
+                description = "A disk is slow while its last write, or an outstanding operation, has taken longer.")
+        @Takes(value = Takes.Form.DURATION, from = "10ms", to = "1h")
+        String disk__slow__latency() default "1s";
+
+        /** When a slow disk counts as failed. */
+        @AttributeDefinition(
+                name = "Disk timeout",
+                description = "A disk that stays slow or stalled for this long has failed: it raises an alarm, and its"
+                        + " node withdraws from a Raft cluster that can do without it. 0 turns this off.")
+        @Takes(value = Takes.Form.DURATION, from = "0s", to = "1h")
+        String disk__timeout() default "10s";
+
         /** How many loops. */
         @AttributeDefinition(
                 name = "Session loops",
@@ -217,6 +232,11 @@ public final class BrokerComponent {
     }
 
     private void configure(Config config) {
+        broker.cluster()
+                .disks()
+                .configure(
+                        ConfigValues.parseDuration(config.disk__slow__latency()),
+                        ConfigValues.parseDuration(config.disk__timeout()));
         broker.hooks().monitor().setTimeout(ConfigValues.parseDuration(config.hook__timeout()));
         broker.cluster().zone().set(config.zone());
         broker.cluster().finalizer().setDelay(ConfigValues.parseDuration(config.finalize__after()));

@@ -172,6 +172,7 @@ public final class JournalComponent implements Readiness {
 
     @Override
     public String trouble() {
-        return supervisor.trouble();
+        String stall = broker.cluster().disks().journalStall();
+        return stall.isEmpty() ? supervisor.trouble() : stall;
     }
 }

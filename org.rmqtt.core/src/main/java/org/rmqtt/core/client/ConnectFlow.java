@@ -51,9 +51,6 @@ import org.slf4j.LoggerFactory;
 final class ConnectFlow {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectFlow.class);
 
-    private static final Refusal SHUTTING_DOWN =
-            new Refusal(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
-
     private static final Refusal QUEUE_FULL =
             new Refusal(ReasonCode.SERVER_BUSY, "too many connections are waiting for a handshake slot");
 
@@ -125,8 +122,9 @@ final class ConnectFlow {
         info = info.withClientId(clientId);
         client.context().clientEvents().connectReceived(info, connect);
         Refusal refusal = check.refusal();
-        if (contexts.limits().isShuttingDown()) {
-            refusal = SHUTTING_DOWN;
+        Refusal closure = contexts.limits().closure();
+        if (closure != null) {
+            refusal = closure;
         } else if (InnerIds.isReserved(clientId) && !connection.info().isInner()) {
             refusal = new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "this client id is reserved for the broker");
         } else if (given.isEmpty()) {
@@ -381,9 +379,10 @@ final class ConnectFlow {
     // ---- admission
 
     void admit() {
-        if (contexts.limits().isShuttingDown()) {
+        Refusal closure = contexts.limits().closure();
+        if (closure != null) {
             // it has left its cluster meanwhile: the session is elsewhere
-            refuse(SHUTTING_DOWN);
+            refuse(closure);
             return;
         }
         if (client.context().delivery().persistence().journal().node().awaitsRecovery()) {
@@ -533,8 +532,9 @@ final class ConnectFlow {
     /** Attaches the connection to its session, on that session's loop. */
     void accept(Session claimed, CommandReply.Claimed claim) {
         long expiry = check.sessionExpirySeconds();
-        Refusal meanwhile = contexts.limits().isShuttingDown()
-                ? SHUTTING_DOWN
+        Refusal closure = contexts.limits().closure();
+        Refusal meanwhile = closure != null
+                ? closure
                 : AuthenticationChain.barred(services().hooks(), info);
         if (meanwhile != null) {
             sessionClaim.abandon(expiry);

@@ -1,11 +1,19 @@
 package org.rmqtt.core.client;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.rmqtt.api.mqtt.ReasonCode;
 
 /** Limits of the whole node that a CONNECT meets; may be changed at any time by any thread. */
 public final class ConnectLimits {
     private static final int MAX_WILL_BYTES = 128 * 1024;
 
+    private static final Refusal SHUTTING_DOWN =
+            new Refusal(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
+    private static final Refusal WITHDRAWN =
+            new Refusal(ReasonCode.SERVER_UNAVAILABLE, "a disk of this node is stalled or slow");
+
+    private volatile BooleanSupplier isWithdrawn = () -> false;
     private volatile int maxSessions;
     private volatile boolean hasSharedSubscriptions = true;
     private volatile int maxWillBytes = MAX_WILL_BYTES;
@@ -30,6 +38,19 @@ public final class ConnectLimits {
     /** Undoes {@link #shutDown}. */
     public void reopen() {
         shuttingDown = false;
+    }
+
+    /** Sets who knows whether the node has withdrawn from its cluster. */
+    public void findWithdrawalWith(BooleanSupplier newIsWithdrawn) {
+        isWithdrawn = newIsWithdrawn;
+    }
+
+    /** Why the node admits no client at all, or null. */
+    Refusal closure() {
+        if (shuttingDown) {
+            return SHUTTING_DOWN;
+        }
+        return isWithdrawn.getAsBoolean() ? WITHDRAWN : null;
     }
 
     /** Sets who knows whether a client has a session on any node. */

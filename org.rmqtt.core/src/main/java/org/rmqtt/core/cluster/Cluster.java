@@ -89,6 +89,9 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     final UnreplicatedData unreplicated = new UnreplicatedData(this);
     final QueueConflicts conflicts = new QueueConflicts(this);
     final ClientDrain clientDrain = new ClientDrain(this);
+    final DiskReports diskReports = new DiskReports(this);
+    final DiskWithdrawal withdrawal = new DiskWithdrawal(this);
+    private final DiskMonitor disks = new DiskMonitor(this);
     private final LogSlot slot = new LogSlot(this);
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
     /** Changed only by {@link #transition}. */
@@ -184,6 +187,17 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         standalone.reset(List.of());
         standalone.install();
         standalone.open();
+        disks.scheduleSample();
+    }
+
+    /** What watches the disks of this node. */
+    public DiskMonitor disks() {
+        return disks;
+    }
+
+    /** Whether this node serves no clients because of its disk; any thread. */
+    public boolean isWithdrawn() {
+        return !withdrawal.isServing();
     }
 
     /** {@code store} identifies the storage of this node's replicas. */
@@ -400,6 +414,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         hub.use(network);
         witnesses.use(network);
         joinHeartbeat.use(network);
+        diskReports.use(network);
     }
 
     /** A log is there that has caught up: this node joins, or goes on in the place that it has kept. */
@@ -456,6 +471,9 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     private CompletableFuture<Void> join(CommandLog newLog) {
         if (log() != newLog || member() != null) {
             return Operations.DONE;
+        }
+        if (!withdrawal.mayJoin()) {
+            return retryJoin(newLog);
         }
         if (!isMember() && parts.nodeDelivery().journal().awaitsRecovery()) {
             // the cluster would take this node for one with an empty disk
@@ -677,7 +695,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     /** Whether this node is a member or standalone, and not in transition; any thread. */
     public boolean isSettled() {
         Membership now = membership;
-        return now instanceof Membership.Member || now instanceof Membership.Standalone;
+        return (now instanceof Membership.Member && !isWithdrawn()) || now instanceof Membership.Standalone;
     }
 
     /** Whether this node waits for its cluster, or is joining it; any thread. */

@@ -37,6 +37,7 @@ final class ClusterReport {
                 "cluster.nodes",
                 cluster.member() == null ? 1L : cluster.hub.peers().size() + 1L);
         all.put("cluster.applied", cluster.hub.applied());
+        all.put("disk.latency.millis", cluster.disks().latencyMillis());
         all.put("cluster.detours", cluster.hub.detours());
 
         // a session leaves a node in one step; the metric remains for those who read it

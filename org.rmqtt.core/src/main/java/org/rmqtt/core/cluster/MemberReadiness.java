@@ -58,6 +58,8 @@ final class MemberReadiness {
             return membership.hasLeft() && cluster.drainsOnStop()
                     ? "this node has left the cluster, and refuses clients because on_stop is \"drain\""
                     : "";
+        } else if (cluster.isWithdrawn()) {
+            return cluster.withdrawal.trouble();
         } else if (!cluster.conflicts.reason().isEmpty()) {
             return cluster.conflicts.reason();
         } else if (membership instanceof Membership.Expelled) {

@@ -13,6 +13,7 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.api.journal.ResumableJournal.Handover;
 import org.rmqtt.api.journal.ResumableJournal.Position;
+import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.core.env.Environment;
 
 /**
@@ -44,6 +45,11 @@ public final class JournalSwitch implements Journal {
     /** Whether changes go to this journal. */
     public boolean uses(Journal journal) {
         return target == journal;
+    }
+
+    /** The plug-in's journal if it times its disk. */
+    public @Nullable TimedStore timed() {
+        return target instanceof TimedStore store ? store : null;
     }
 
     /** Whether the plug-in's journal is absent. */

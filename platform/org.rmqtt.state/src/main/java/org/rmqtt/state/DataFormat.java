@@ -37,6 +37,7 @@ public enum DataFormat {
             "PeerCalls",
             "Detours",
             "JoinHeartbeat",
+            "DiskReports",
             "Witnesses"),
     OPERATOR_QUERIES(BrokerState.FIRST_LEVEL, "bd7ba22f", "NodeQueries", "shell/AllNodes", "DriftWatch"),
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "3e48f80f", "broadcast.proto"),

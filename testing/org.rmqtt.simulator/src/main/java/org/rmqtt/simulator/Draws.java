@@ -62,7 +62,12 @@ final class Draws {
             start = dice.oneIn(3) ? (start + dice.below(3000)) % WORKLOAD_MILLIS : dice.below(WORKLOAD_MILLIS);
             long duration = dice.between(1, dice.pick(List.of(100, 2000, 8000, 15_000)));
             target = dice.oneIn(2) ? target : dice.below(nodes);
-            faults.add(new Fault(dice.pick(swarm), start + LEAD_MILLIS, duration, target, dice.next()));
+            FaultKind kind = dice.pick(swarm);
+            if (kind == FaultKind.HUNG_DISK || kind == FaultKind.DEGRADED_DISK) {
+                // around node.disk_timeout and beyond
+                duration += dice.between(3000, 14_000);
+            }
+            faults.add(new Fault(kind, start + LEAD_MILLIS, duration, target, dice.next()));
         }
         if (swarm.contains(FaultKind.SLOW_DISK) && dice.oneIn(2)) {
             faults.add(new Fault(FaultKind.SLOW_DISK, LEAD_MILLIS, WORKLOAD_MILLIS, target, dice.next()));

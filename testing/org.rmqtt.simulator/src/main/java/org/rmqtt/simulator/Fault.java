@@ -12,6 +12,7 @@ import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimDisk;
 import org.rmqtt.simulator.world.SimNetwork;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.simulator.world.SimVolume;
 
 /**
  * One fault of a schedule.
@@ -49,6 +50,11 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case STALL -> stall(node, dice);
             case PARTITION -> partition(cluster, node, dice);
             case SLOW_DISK -> during(on -> node.disk().setSlow(on ? dice.pick(List.of(20, 200, 2000)) : 0));
+            case HUNG_DISK -> once(() -> volumes(cluster, node, dice).forEach(volume -> volume.hang(durationMillis)));
+            case DEGRADED_DISK -> {
+                List<SimVolume> volumes = volumes(cluster, node, dice);
+                yield during(on -> volumes.forEach(volume -> volume.setSyncMillis(on ? 1500 : 0)));
+            }
             case FULL_DISK -> during(node.disk()::setFull);
             case FAILING_FSYNC -> during(on -> node.disk().setSyncFailures(on ? dice.pick(List.of(10, 50, 100)) : 0));
             case MEMBERSHIP -> removeAndAdd(cluster, budget, node, dice);
@@ -67,6 +73,12 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
                     }
                 });
         };
+    }
+
+    private static List<SimVolume> volumes(SimCluster cluster, SimNode node, Dice dice) {
+        SimVolume journal = node.disk().volume();
+        SimVolume log = cluster.log().volume(node.id());
+        return dice.pick(List.of(List.of(journal), List.of(log), List.of(journal, log)));
     }
 
     private static Runnable restart(List<SimNode> nodes, Consumer<SimNode> end) {

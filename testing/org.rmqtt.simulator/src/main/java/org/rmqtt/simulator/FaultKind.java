@@ -16,6 +16,10 @@ public enum FaultKind {
     STALL(true),
     /** Each fsync of a disk takes up to two seconds. */
     SLOW_DISK(true),
+    /** The volume of a journal, of a log or of both finishes no fsync. */
+    HUNG_DISK(true),
+    /** Every fsync of such a volume takes a second and a half. */
+    DEGRADED_DISK(true),
     /** The nodes are split into two sides, silently or with resets. */
     PARTITION(true),
     /** A node shuts down gracefully, and is started again. */

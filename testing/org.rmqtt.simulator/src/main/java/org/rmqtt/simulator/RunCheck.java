@@ -74,7 +74,8 @@ final class RunCheck {
 
     /** In the end all nodes are members with the same retained messages, and every persistent session has its replicas. */
     private Optional<String> divergence() {
-        if (!cluster.nodes().stream().allMatch(SimNode::isReady)) {
+        if (!cluster.nodes().stream()
+                .allMatch(node -> node.isReady() && !node.broker().cluster().isWithdrawn())) {
             return Optional.of("not ready: a node does not accept clients");
         }
         Optional<String> problem = retained().problem();

@@ -64,6 +64,7 @@ class SimulationTest {
                         "publishers of its topics are rejected",
                         "The session storage is full",
                         "handing persistent sessions over",
+                        "withdraws from the cluster",
                         IsolationProbe.MEASURED_UNDER_FAULT);
         for (String path : List.of(
                 Coverage.COMPACTION, Coverage.EVICTION, Coverage.MULTI_PART_MOVE, Coverage.MULTI_PART_CATCH_UP)) {

@@ -554,7 +554,12 @@ public final class ClusterNode implements AutoCloseable {
                     leader == 0 ? "a leader election is in progress" : "leader is node " + leader);
             if (registration.isEmpty()) {
                 registration = Optional.of(services.offer(new RaftCommandLog(
-                        submitter, this::barrier, this::status, this::stepDown, () -> ready.complete(null))));
+                        submitter,
+                        this::barrier,
+                        this::status,
+                        this::stepDown,
+                        this::server,
+                        () -> ready.complete(null))));
             }
         }
     }

@@ -5,14 +5,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.api.journal.TimedStore;
+import org.rmqtt.cluster.raft.server.RaftNode;
 import org.rmqtt.cluster.raft.server.Submitter;
 
 /** The log as the broker sees it; it stays the same while Raft servers come and go behind it. */
-final class RaftCommandLog implements CommandLog {
+final class RaftCommandLog implements CommandLog, TimedStore {
     private final Submitter submitter;
     private final Supplier<CompletionStage<Void>> barrier;
     private final Supplier<LogStatus> status;
     private final Supplier<CompletionStage<Void>> stepDown;
+    private final Supplier<RaftNode> server;
     private final Runnable inUse;
 
     RaftCommandLog(
@@ -20,7 +23,9 @@ final class RaftCommandLog implements CommandLog {
             Supplier<CompletionStage<Void>> barrier,
             Supplier<LogStatus> status,
             Supplier<CompletionStage<Void>> stepDown,
+            Supplier<RaftNode> server,
             Runnable inUse) {
+        this.server = server;
         this.submitter = submitter;
         this.barrier = barrier;
         this.status = status;
@@ -51,5 +56,25 @@ final class RaftCommandLog implements CommandLog {
     @Override
     public CompletionStage<Void> stepDown() {
         return stepDown.get();
+    }
+
+    @Override
+    public String location() {
+        RaftNode current = server.get();
+        return current == null ? "the Raft log" : current.settings().storage().toString();
+    }
+
+    @Override
+    public long latencyMillis() {
+        RaftNode current = server.get();
+        return current == null ? 0 : current.diskLatencyMillis();
+    }
+
+    @Override
+    public void probe() {
+        RaftNode current = server.get();
+        if (current != null) {
+            current.probeDisk();
+        }
     }
 }

@@ -112,12 +112,14 @@ public final class CommitMark implements AutoCloseable {
         copy.write(bytes.rewind(), 0);
     }
 
+    /** Whether it has changed since the last {@link #sync}. */
+    public boolean hasChanged() {
+        return written != synced;
+    }
+
     /** Makes it last; any thread. */
     public void sync() {
         long now = written;
-        if (now == synced) {
-            return;
-        }
         try {
             file.force(false);
             synced = now;
@@ -137,7 +139,9 @@ public final class CommitMark implements AutoCloseable {
     public void close() {
         try (file;
                 copy) {
-            sync();
+            if (hasChanged()) {
+                sync();
+            }
         } catch (IOException e) {
             failed(e);
         }

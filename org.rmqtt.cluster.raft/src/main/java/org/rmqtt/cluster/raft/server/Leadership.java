@@ -42,6 +42,9 @@ final class Leadership {
 
     /** Completes when the transfer has succeeded or failed, and immediately if there is no target. */
     CompletableFuture<Void> giveAway() {
+        if (!node.isLeader()) {
+            transferredNanos = System.nanoTime();
+        }
         return start(Integer.MIN_VALUE);
     }
 
@@ -78,12 +81,25 @@ final class Leadership {
             Optional<Peer> target = target(minPriority);
             if (target.isPresent()) {
                 transferredNanos = System.nanoTime();
-                lowerPriorities(target.get().priority()).join();
-                done(() -> node.transferTo(target.get())).join();
+                Peer successor = isCommitted(lowerPriorities(target.get().priority())) ? target.get() : null;
+                done(() -> node.transferTo(successor)).join();
             }
         } catch (CompletionException e) {
             LOG.info("Leadership transfer failed: {}", Causes.text(e));
         }
+    }
+
+    /** False if the leader's own disk holds the change up. The followers have it all the same, and elect by its priorities. */
+    private boolean isCommitted(CompletableFuture<Void> change) {
+        long timeoutMillis = node.settings().raft().timeoutMin().toMillis();
+        while (!change.thenApply(done -> true)
+                .completeOnTimeout(false, timeoutMillis, TimeUnit.MILLISECONDS)
+                .join()) {
+            if (node.diskLatencyMillis() > timeoutMillis) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The first suitable voter that responds from now on: one that responded a moment ago may have stopped since. */

@@ -277,8 +277,8 @@ final class LogStateMachine extends BaseStateMachine {
     }
 
     /** Done now and then while the server runs, by a thread that may wait for the disk. */
-    void keepHouse() {
-        mark.sync();
+    void keepHouse(LogTimer timer) {
+        timer.syncMark(mark.hasChanged(), mark::sync);
         try {
             store.sweep();
         } catch (IOException e) {

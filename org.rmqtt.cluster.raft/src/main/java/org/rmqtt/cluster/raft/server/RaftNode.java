@@ -70,6 +70,7 @@ public final class RaftNode implements AutoCloseable {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final Leadership leadership = new Leadership(this);
+    private final LogTimer timer = new LogTimer(System::nanoTime);
     private final PeerAddresses addresses = new PeerAddresses();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private final boolean wasMember;
@@ -353,11 +354,26 @@ public final class RaftNode implements AutoCloseable {
         return machine.entriesSinceSnapshot();
     }
 
+    /** See {@link org.rmqtt.api.journal.TimedStore#latencyMillis}. */
+    public long diskLatencyMillis() {
+        try {
+            TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+            return timer.latencyMillis(division.getRaftLog().getFlushIndex(), last == null ? -1 : last.getIndex());
+        } catch (IllegalStateException closed) {
+            return 0;
+        }
+    }
+
+    /** See {@link org.rmqtt.api.journal.TimedStore#probe}. */
+    public void probeDisk() {
+        timer.probe();
+    }
+
     // ---- what it does
 
     /** Maintains its files, channels and leadership; called once a second, by a thread that may wait for the disk. */
     public void keepHouse() {
-        machine.keepHouse();
+        machine.keepHouse(timer);
         disconnectRemovedPeers();
         leadership.yieldToPreferred();
     }
@@ -466,14 +482,14 @@ public final class RaftNode implements AutoCloseable {
         return leadership.isGoing();
     }
 
-    /** Asks the server to give leadership to a member. */
+    /** Asks the server to give leadership to a member; with null, to step down and leave it to an election. */
     CompletableFuture<RaftClientReply> transferTo(Peer to) throws IOException {
         return server.transferLeadershipAsync(new TransferLeadershipRequest(
                 clientId,
                 self,
                 group,
                 CallId.getAndIncrement(),
-                RaftPeerId.valueOf(to.id()),
+                to == null ? null : RaftPeerId.valueOf(to.id()),
                 settings.raft().timeoutMin().toMillis()));
     }
 

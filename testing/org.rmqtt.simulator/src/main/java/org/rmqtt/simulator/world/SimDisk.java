@@ -34,6 +34,7 @@ public final class SimDisk {
     private final Map<String, SimFile> durableFiles = new TreeMap<>();
     private final Deque<NameChange> unsyncedNames = new ArrayDeque<>();
     private final int syncMicros;
+    private final SimVolume volume;
     private int slowMillis;
     private boolean isFull;
 
@@ -106,10 +107,21 @@ public final class SimDisk {
     }
 
     SimDisk(Scheduler scheduler, Coverage coverage) {
+        this.volume = new SimVolume(scheduler);
         this.coverage = coverage;
         this.scheduler = scheduler;
         this.dice = scheduler.dice().split();
         this.syncMicros = dice.between(100, 4000);
+    }
+
+    /** The volume that it is on. */
+    public SimVolume volume() {
+        return volume;
+    }
+
+    /** The time of the calling thread, which runs ahead of the clock while it blocks. */
+    private long threadNanos() {
+        return Math.max(scheduler.now(), scheduler.block(0));
     }
 
     /** Each fsync takes up to so much longer; 0 ends that. */
@@ -140,7 +152,11 @@ public final class SimDisk {
 
     /** Whether it is neither slow, full nor failing. */
     public boolean isHealthy() {
-        return slowMillis == 0 && scheduler.now() >= slowUntil && !isFull && syncFailurePercent == 0;
+        return slowMillis == 0
+                && volume.isHealthy()
+                && scheduler.now() >= slowUntil
+                && !isFull
+                && syncFailurePercent == 0;
     }
 
     /** Sets who sees the bytes of each write when they and the name of their file have become durable. */
@@ -182,9 +198,9 @@ public final class SimDisk {
     private long sync() {
         fsyncs++;
         long nanos = 1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
-        long done = scheduler.block(nanos);
+        long done = scheduler.block(nanos + volume.delayMillis(threadNanos() / Scheduler.MILLIS) * Scheduler.MILLIS);
         syncingUntil = Math.max(syncingUntil, done);
-        slowUntil = slowMillis == 0 ? slowUntil : syncingUntil;
+        slowUntil = slowMillis == 0 && volume.isHealthy() ? slowUntil : syncingUntil;
         if (done < 0) {
             finishRunningSyncs();
         }
@@ -320,7 +336,8 @@ public final class SimDisk {
                 process.maxHeapBytes() / 16,
                 quotaBytes,
                 segmentBytes,
-                name -> name.equals("rmqtt-journal") ? process.newBlockingThread(name) : process.newThread(name));
+                name -> name.equals("rmqtt-journal") ? process.newBlockingThread(name) : process.newThread(name),
+                this::threadNanos);
     }
 
     /** The journal records that are durable now, oldest first. Reads a copy of the files. */

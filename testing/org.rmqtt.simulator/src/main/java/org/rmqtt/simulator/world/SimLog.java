@@ -22,6 +22,7 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.CommandLog.Failure;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
@@ -32,7 +33,7 @@ import org.rmqtt.state.CommandCodec;
 
 /**
  * Stands for Raft: one committed sequence of entries, a leader that needs a majority, elections, followers that lag or install a
- * snapshot, and submits whose outcome is unknown. It stores nothing on the nodes' disks.
+ * snapshot, and submits whose outcome is unknown. It stores nothing, but waits for each node's {@link SimVolume}.
  */
 public final class SimLog {
     private static final long TICK_MILLIS = 100;
@@ -57,6 +58,7 @@ public final class SimLog {
 
     private final Map<Long, Server> servers = new TreeMap<>();
 
+    private final Map<Long, SimVolume> volumes = new TreeMap<>();
     /** Applies everything at once; snapshots come from here. */
     private final StateReplica reference;
 
@@ -130,13 +132,32 @@ public final class SimLog {
 
     /** Whether a node's log server follows a leader that can commit. */
     public boolean isInContact(long nodeId) {
-        return hasQuorum() && servers.containsKey(nodeId) && talk(leader, servers.get(nodeId));
+        return hasQuorum()
+                && isDurable(leader, SimVolume::isHealthy)
+                && volume(nodeId).isHealthy()
+                && servers.containsKey(nodeId)
+                && talk(leader, servers.get(nodeId));
     }
 
     /** Whether a node still waits for the outcome of commands that it has sent to a leader more than so long ago. */
     public boolean hasUnansweredProposal(long nodeId, long millis) {
         Server server = servers.get(nodeId);
         return server != null && server.inFlight != null && scheduler.millis() - server.sentMillis > millis;
+    }
+
+    /** The volume of a node's log. */
+    public SimVolume volume(long nodeId) {
+        return volumes.computeIfAbsent(nodeId, id -> new SimVolume(scheduler));
+    }
+
+    /** As in Ratis, a commit or an election needs the disk of the leader, and those of a majority. */
+    private boolean isDurable(Server head, Predicate<SimVolume> isReady) {
+        return isReady.test(volume(head.id))
+                && isMajority(server -> talk(head, server) && isReady.test(volume(server.id)));
+    }
+
+    private static boolean hasSynced(SimVolume volume) {
+        return volume.hasSynced(TICK_MILLIS);
     }
 
     /** The node that leads, or 0. */
@@ -206,7 +227,7 @@ public final class SimLog {
     }
 
     private void commit() {
-        if (uncommitted.isEmpty() || !hasQuorum()) {
+        if (uncommitted.isEmpty() || !hasQuorum() || !isDurable(leader, SimLog::hasSynced)) {
             return;
         }
         List<Batch> batches = List.copyOf(uncommitted);
@@ -243,7 +264,7 @@ public final class SimLog {
     }
 
     /** The log server in one process. */
-    final class Server implements CommandLog {
+    final class Server implements CommandLog, TimedStore {
         private final long id;
         private final SimProcess process;
         private final StateMachine machine;
@@ -324,7 +345,7 @@ public final class SimLog {
             leadsSince = this == leader ? leadsSince : -1;
             leader.heardFrom.put(id, scheduler.millis());
             learn(committed.size());
-            if (hasQuorum()) {
+            if (hasQuorum() && known == committed.size()) {
                 barriers.forEach(barrier -> applier.execute(() -> barrier.complete(null)));
                 barriers.clear();
             }
@@ -343,7 +364,9 @@ public final class SimLog {
             }
             if (missesLeader(now)) {
                 knownLeader = null;
-                if (voters.contains(id) && isMajority(other -> talk(this, other) && other.missesLeader(now))) {
+                if (voters.contains(id)
+                        && isDurable(this, SimLog::hasSynced)
+                        && isMajority(other -> talk(this, other) && other.missesLeader(now))) {
                     elect(this);
                 }
             }
@@ -375,6 +398,9 @@ public final class SimLog {
         }
 
         private void learn(int size) {
+            if (!hasSynced(volume(id))) {
+                return;
+            }
             if (size - known > SNAPSHOT_LAG && size == committed.size() && dice.oneIn(2)) {
                 installSnapshot(size);
             }
@@ -457,6 +483,21 @@ public final class SimLog {
         }
 
         @Override
+        public String location() {
+            return "simulated-raft/";
+        }
+
+        @Override
+        public long latencyMillis() {
+            return volume(id).latencyMillis();
+        }
+
+        @Override
+        public void probe() {
+            // the latency is always up to date
+        }
+
+        @Override
         public void inUse() {
             inUse.complete(null);
         }
@@ -467,7 +508,7 @@ public final class SimLog {
             scheduler.after(4 * network.latency(), () -> {
                 List<Server> others = servers.values().stream()
                         .filter(other -> voters.contains(other.id))
-                        .filter(other -> other != this && talk(this, other) && isMajority(voter -> talk(other, voter)))
+                        .filter(other -> other != this && talk(this, other) && isDurable(other, SimLog::hasSynced))
                         .toList();
                 if (leader == this && !others.isEmpty()) {
                     commit();

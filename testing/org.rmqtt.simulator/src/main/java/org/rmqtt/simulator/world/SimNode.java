@@ -72,6 +72,11 @@ public final class SimNode {
             broker = new Broker(process, id, process, new TopicTrees());
             broker.memory().setLimit(cluster.settings().memoryBytes());
             broker.cluster().zone().set(zone);
+            broker.cluster()
+                    .disks()
+                    .configure(
+                            Duration.ofSeconds(1),
+                            cluster.settings().downTimeout().multipliedBy(2));
             broker.cluster().finalizer().setDelay(finalizeAfter);
             broker.cluster().finalizer().start(level);
             storage = new JournalSupervisor(
@@ -275,6 +280,7 @@ public final class SimNode {
                 && !life.process.hasStalledThread()
                 && disk.isHealthy()
                 && !isStorageFull()
+                && !life.broker.cluster().isWithdrawn()
                 && hasJournal()
                 && (cluster.settings().isStandalone()
                         || life.broker.cluster().isMember() && cluster.log().isInContact(id));

@@ -23,6 +23,7 @@ import org.rmqtt.api.cluster.Drainable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.session.storage.disk.DiskFolder;
@@ -52,6 +53,7 @@ public final class MessageStorage implements PluginFigures {
     private final ClusterStore cluster;
     private PeerNetwork network;
     private ServiceRegistration<?> registration;
+    private ServiceRegistration<TimedStore> timing;
     private boolean isOver;
 
     /** Begins; the store is offered when it has what an earlier process has kept. */
@@ -105,8 +107,7 @@ public final class MessageStorage implements PluginFigures {
         StoreConfig config = SETTINGS.as(StoreConfig.class, properties);
         Path data = Path.of(context.getProperty("rmqtt.data.dir"));
         return switch (config.storage_type()) {
-            case "disk", "sled" ->
-                new Archive(new DiskJournal(() -> new DiskFolder(data.resolve(FOLDER)), mostWaiting, 0));
+            case "disk", "sled" -> new Archive(disk(data.resolve(FOLDER), mostWaiting));
             case "redis" ->
                 new Archive(redis(
                         config,
@@ -125,6 +126,12 @@ public final class MessageStorage implements PluginFigures {
                         mostWaiting));
             default -> Archive.none();
         };
+    }
+
+    private DiskJournal disk(Path directory, long mostWaiting) {
+        DiskJournal journal = new DiskJournal(() -> new DiskFolder(directory), mostWaiting, 0);
+        timing = context.registerService(TimedStore.class, journal, new Hashtable<>());
+        return journal;
     }
 
     private RedisJournal redis(
@@ -171,6 +178,9 @@ public final class MessageStorage implements PluginFigures {
             if (registration != null) {
                 registration.unregister();
             }
+        }
+        if (timing != null) {
+            timing.unregister();
         }
         cluster.close();
     }

@@ -18,10 +18,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.rmqtt.api.journal.IoTimer;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.api.journal.SummaryVisitor;
+import org.rmqtt.api.journal.TimedStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * A journal in files of a folder. Threads of the broker hand over what is to be kept and go on; one thread writes all that has
  * come meanwhile at once, forces it, and tells those who wait. While it does, the next group gathers.
  */
-public final class DiskJournal implements ResumableJournal, Closeable {
+public final class DiskJournal implements ResumableJournal, TimedStore, Closeable {
     /** Opens the folder when the journal is asked for what it keeps. */
     @FunctionalInterface
     public interface Opener {
@@ -46,6 +49,10 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A write that arrives during a probe waits for it. */
+    private static final long PROBE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long CLOSE_MILLIS = 15_000;
     private static final long IDLE_SECONDS = 10;
 
@@ -71,6 +78,10 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     private final RecordReader reader = new RecordReader(READ_BYTES);
 
     private final Counts counts = new Counts(LOG::error);
+    private final IoTimer writeTimer;
+    private final IoTimer readTimer;
+    private final AtomicBoolean isProbing = new AtomicBoolean();
+    private volatile String location = "";
     private volatile long mostBytes;
     private Folder folder;
     private Position recovered;
@@ -115,6 +126,19 @@ public final class DiskJournal implements ResumableJournal, Closeable {
             long mostBytes,
             long maxSegmentBytes,
             Function<String, ScheduledExecutorService> threads) {
+        this(opener, mostWaitingBytes, mostBytes, maxSegmentBytes, threads, System::nanoTime);
+    }
+
+    /** The same with a clock. */
+    public DiskJournal(
+            Opener opener,
+            long mostWaitingBytes,
+            long mostBytes,
+            long maxSegmentBytes,
+            Function<String, ScheduledExecutorService> threads,
+            LongSupplier nanoTime) {
+        this.writeTimer = new IoTimer(nanoTime);
+        this.readTimer = new IoTimer(nanoTime);
         this.opener = opener;
         this.mostWaitingBytes = mostWaitingBytes;
         this.mostBytes = mostBytes;
@@ -141,6 +165,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     public void recover(Visitor visitor) throws IOException {
         end();
         folder = opener.open();
+        location = folder.where("");
         isRecovering = true;
         store = new SegmentStore(folder, counts);
         try {
@@ -277,13 +302,47 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     public void read(long[] numbers, Visitor visitor, Runnable done) {
         readers.execute(() -> {
             for (long number : numbers) {
+                readTimer.start();
                 byte[] record = groups.read(number, reader);
+                readTimer.stop(false);
                 if (record != null) {
                     GroupCommit.call(() -> visitor.visit(number, record));
                 }
             }
             GroupCommit.call(done);
         });
+    }
+
+    @Override
+    public String location() {
+        return location;
+    }
+
+    @Override
+    public long latencyMillis() {
+        return Math.max(writeTimer.latencyMillis(), readTimer.latencyMillis());
+    }
+
+    @Override
+    public void probe() {
+        if ((writerState.get() == IDLE || !failure.isEmpty()) && isProbing.compareAndSet(false, true)) {
+            onWriter(this::writeProbe, 0);
+        }
+    }
+
+    private void writeProbe() {
+        SegmentStore open = store;
+        writeTimer.start();
+        try {
+            if (open != null && !isClosing && !isRecovering) {
+                open.syncMark();
+            }
+        } catch (IOException e) {
+            LOG.debug("Probing {} failed: {}", location, e.getMessage());
+        } finally {
+            writeTimer.stop(true);
+            onWriter(() -> isProbing.set(false), PROBE_PAUSE_NANOS);
+        }
     }
 
     // ---- the thread that writes
@@ -299,7 +358,11 @@ public final class DiskJournal implements ResumableJournal, Closeable {
         if (isClosing || store == null || current != groups) {
             return;
         }
-        if (turn()) {
+        long groupsBefore = counts.groups.sum();
+        writeTimer.start();
+        boolean isDone = turn();
+        writeTimer.stop(counts.groups.sum() != groupsBefore);
+        if (isDone) {
             rest();
         } else {
             onWriter(() -> write(current), RETRY_NANOS);

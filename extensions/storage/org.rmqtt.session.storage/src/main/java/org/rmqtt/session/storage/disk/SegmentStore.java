@@ -341,6 +341,15 @@ final class SegmentStore implements Closeable {
         mark.advance();
     }
 
+    /** A synced write that changes no record; the writer's thread. */
+    void syncMark() throws IOException {
+        if (segments.last() == null) {
+            folder.force();
+        } else {
+            mark.sync();
+        }
+    }
+
     private static byte[] bytes(long number, JournalRecord record) {
         try {
             byte[] bytes = record.bytes();

@@ -118,7 +118,7 @@ final class SyncMark implements Closeable {
         leaving = 0;
     }
 
-    private void sync() throws IOException {
+    synchronized void sync() throws IOException {
         write();
         file.force();
         needsSync = false;
