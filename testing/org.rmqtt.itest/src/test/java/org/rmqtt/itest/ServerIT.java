@@ -89,6 +89,8 @@ class ServerIT {
     @CsvSource({
         "-XX:MaxRAM=2g, 1237, 309, false",
         "-XX:MaxRAM=512m, 213, 64, false",
+        "-XX:MaxRAM=2g -Xms256m, 1237, 309, false",
+        "-XX:MaxRAM=2g -XX:InitialRAMPercentage=10, 1237, 309, false",
         "-XX:MaxRAM=2g -XX:MaxRAMPercentage=75, 1536, 160, false",
         "-XX:MaxRAM=2g -Xms1500m -XX:MaxDirectMemorySize=100m, 1500, 100, false",
         "-XX:MaxRAM=2g -Xmx2g, 2048, 64, true"
