@@ -8,6 +8,8 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +87,17 @@ class PrometheusIT {
                     .contains("\"version\":\"" + System.getProperty("rmqtt.version"));
             prometheus.await("process_cpu_usage > 0");
         }
+    }
+
+    /** Prometheus scrapes once a minute by default. Grafana's {@code $__rate_interval} assumes 15 s, so it does not qualify. */
+    @Test
+    void everyRangeOfTheDashboardSpansFourDefaultScrapes() throws IOException {
+        assertThat(Pattern.compile("\\[([^]\\s]+)]\\)")
+                        .matcher(Files.readString(BrokerProcess.root().resolve("run/grafana-dashboard.json")))
+                        .results()
+                        .map(range -> Duration.parse("PT" + range.group(1))))
+                .isNotEmpty()
+                .allMatch(range -> range.toMinutes() >= 4);
     }
 
     /** The parser is that of the project Prometheus, which is strict here. */
