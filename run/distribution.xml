@@ -17,7 +17,7 @@
   <fileSets>
     <fileSet><directory>../extensions/operations/org.rmqtt.dashboard/target/classes/dashboard/manual</directory><outputDirectory>.</outputDirectory></fileSet>
     <fileSet><directory>../config</directory><outputDirectory>config</outputDirectory><excludes><exclude>passwd</exclude></excludes></fileSet>
-    <fileSet><directory>.</directory><includes><include>rmqtt.service</include><include>Dockerfile</include><include>entrypoint</include><include>healthcheck</include><include>compose.yaml</include><include>haproxy.cfg</include><include>helm/**</include><include>kubernetes.yaml</include><include>grafana-dashboard.json</include><include>prometheus-alerts.yaml</include></includes><outputDirectory>deploy</outputDirectory></fileSet>
+    <fileSet><directory>.</directory><includes><include>rmqtt.service</include><include>Dockerfile</include><include>entrypoint</include><include>healthcheck</include><include>compose.yaml</include><include>haproxy.cfg</include><include>helm/**</include><include>kubernetes.yaml</include><include>kubernetes-rollout-policy.yaml</include><include>grafana-dashboard.json</include><include>prometheus-alerts.yaml</include></includes><outputDirectory>deploy</outputDirectory></fileSet>
     <fileSet><directory>target/sdk</directory><outputDirectory>sdk</outputDirectory><useDefaultExcludes>false</useDefaultExcludes></fileSet>
   </fileSets>
 </assembly>

@@ -1,6 +1,7 @@
 # A three-node cluster without Helm. Build the image (run/Dockerfile), set its name and the secrets below, then:
 #   kubectl apply -f run/kubernetes.yaml
 # A node ID is the pod ordinal plus one. To scale out, add addresses to the ConfigMap, apply it, and increase replicas.
+# Update only while all pods are ready; kubernetes-rollout-policy.yaml enforces that.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -106,14 +107,31 @@ spec:
     spec:
       # Draining takes at most 15 s, and shutdown at most 20 s.
       terminationGracePeriodSeconds: 40
+      # Prefers separate machines and zones. A spread constraint for zones would disable the one below on machines without a zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: rmqtt}}}
+            - weight: 100
+              podAffinityTerm: {topologyKey: topology.kubernetes.io/zone, labelSelector: {matchLabels: {app: rmqtt}}}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector: {matchLabels: {app: rmqtt}}
       securityContext:
         runAsNonRoot: true
         # On OpenShift, remove both ids: the platform assigns them.
         runAsUser: 999
         fsGroup: 999
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: rmqtt
           image: rmqtt:latest
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           command: ["/bin/sh", "-c"]
           args:
             - |
@@ -136,11 +154,13 @@ spec:
             - {name: grpc, containerPort: 5363}
             - {name: raft, containerPort: 6003}
           # Allows an hour, because a restart would begin the recovery of a large store again.
+          # A rolling update continues only when every session has all its replicas again.
           startupProbe:
-            tcpSocket: {port: mqtt}
+            httpGet: {path: /api/v1/health/replicated, port: http}
             periodSeconds: 2
+            timeoutSeconds: 6
             failureThreshold: 1800
-          # If you set http.cert, add "scheme: HTTPS" to both probes.
+          # If you set http.cert, add "scheme: HTTPS" to all three probes.
           readinessProbe:
             httpGet: {path: /api/v1/health/ready, port: http}
             periodSeconds: 5

@@ -1,4 +1,6 @@
 replicaCount: 3
+# With OnDelete, an upgrade stops no pod, and a pod is updated when you delete it.
+updateStrategy: RollingUpdate
 
 image:
   repository: rmqtt
@@ -7,8 +9,8 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# A Secret with the keys cluster-secret (at least 16 characters) and api-token. If empty, the chart generates one, and reuses it in
-# upgrades. Set it if you deploy through helm template or Argo CD, which would generate new values each time.
+# A Secret with the keys cluster-secret (at least 16 characters) and api-token. If empty, the chart generates one, and never changes
+# it. Set it if you deploy through helm template or Argo CD, which would generate new values each time.
 existingSecret: ""
 
 cluster:
@@ -37,6 +39,7 @@ tls:
 config: ""
 # Further plug-ins to start, each with the content of its file, as in rmqtt-sys-topic: 'publish_interval = "10s"'.
 plugins: {}
+# Further variables. One with the name of a variable of the chart, such as RMQTT_NODE_ZONE, replaces it.
 env: []
 # Further JVM options. The heap and direct memory are sized from resources.limits.memory.
 javaOptions: ""
@@ -52,6 +55,7 @@ service:
   annotations: {}
 
 persistence:
+  # To change it later, see docs/guides/kubernetes.md#grow-the-volumes
   size: 10Gi
   storageClass: ""
 
@@ -69,6 +73,7 @@ resources:
   limits: {memory: 2Gi}
 nodeSelector: {}
 tolerations: []
+# The chart adds a preference for separate machines and zones.
 affinity: {}
 podAnnotations: {}
 

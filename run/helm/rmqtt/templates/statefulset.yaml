@@ -1,8 +1,17 @@
+{{- $strategy := .Values.updateStrategy | default "RollingUpdate" }}
+{{- $pod := include "rmqtt.pod" . }}
+{{- $checksum := print $strategy $pod | sha256sum }}
+{{- $current := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "rmqtt.name" .) }}
+{{- if and $current (eq $strategy "RollingUpdate") (ne $checksum (dig "metadata" "annotations" "checksum/rollout" "" $current)) }}
+{{- include "rmqtt.checkRollout" (dict "root" . "replicas" (min $current.spec.replicas .Values.replicaCount)) }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "rmqtt.name" . }}
   labels: {{- include "rmqtt.selector" . | nindent 4 }}
+  annotations:
+    checksum/rollout: {{ quote $checksum }}
 spec:
   serviceName: {{ include "rmqtt.name" . }}-nodes
   replicas: {{ .Values.replicaCount }}
@@ -10,10 +19,22 @@ spec:
   ordinals: {start: 1}
   # No node is ready without a quorum, so they start together. An update still replaces one pod at a time.
   podManagementPolicy: Parallel
-  updateStrategy: {type: RollingUpdate}
+  updateStrategy: {type: {{ $strategy }}}
   selector:
     matchLabels: {{- include "rmqtt.selector" . | nindent 6 }}
-  template:
+  template: {{- $pod }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.persistence.size }}}
+
+{{- define "rmqtt.pod" }}
     metadata:
       labels: {{- include "rmqtt.selector" . | nindent 8 }}
       annotations:
@@ -28,13 +49,15 @@ spec:
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
-      affinity: {{ toJson (.Values.affinity | default dict) }}
+      affinity: {{ include "rmqtt.affinity" . }}
       topologySpreadConstraints:
+        {{- if .Values.cluster.requireZones }}
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: {{ if .Values.cluster.requireZones }}DoNotSchedule{{ else }}ScheduleAnyway{{ end }}
+          whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels: {{- include "rmqtt.selector" . | nindent 14 }}
+        {{- end }}
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -75,19 +98,12 @@ spec:
               [ "$id" -le 3 ] || export RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_EXPECT=0
               exec /bin/sh /opt/rmqtt/deploy/entrypoint -f rmqtt.toml --id "$id" --plugins-dir /var/lib/rmqtt/plugins
           env:
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # From version 1.35 on, Kubernetes copies this label from the node to the pod. Without the label, the value is empty.
-            - name: RMQTT_NODE_ZONE
-              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            - name: RMQTT_JAVA_OPTS
-              value: {{ .Values.javaOptions | quote }}
-            - name: RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECRET
-              valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: cluster-secret}}
-            - name: RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECONDARY_SECRET
-              valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: cluster-secondary-secret, optional: true}}
-            - name: RMQTT_PLUGIN_RMQTT_HTTP_API_HTTP_BEARER_TOKEN
-              valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: api-token}}
+            {{- $overrides := include "rmqtt.replacedEnv" . | fromJson }}
+            {{- range include "rmqtt.defaultEnv" . | fromYamlArray }}
+            {{- if not (hasKey $overrides .name) }}
+            {{- list . | toYaml | nindent 12 }}
+            {{- end }}
+            {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -128,13 +144,20 @@ spec:
         - name: tls
           secret: {secretName: {{ quote . }}}
         {{- end }}
-  volumeClaimTemplates:
-    - metadata:
-        name: data
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.persistence.storageClass }}
-        storageClassName: {{ quote . }}
-        {{- end }}
-        resources:
-          requests: {storage: {{ .Values.persistence.size }}}
+{{- end }}
+
+{{- define "rmqtt.defaultEnv" }}
+- name: POD_NAME
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+# From version 1.35 on, Kubernetes copies this label from the node to the pod. Without the label, the value is empty.
+- name: RMQTT_NODE_ZONE
+  valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+- name: RMQTT_JAVA_OPTS
+  value: {{ .Values.javaOptions | quote }}
+- name: RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECRET
+  valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: cluster-secret}}
+- name: RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECONDARY_SECRET
+  valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: cluster-secondary-secret, optional: true}}
+- name: RMQTT_PLUGIN_RMQTT_HTTP_API_HTTP_BEARER_TOKEN
+  valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: api-token}}
+{{- end }}
