@@ -24,6 +24,7 @@ data:
     listener.tcp.external.max_mqueue_len = 100_000
     listener.tcp.external.message_expiry_interval = "0"
     listener.tcp.external.message_retry_interval = "0"
+    listener.tcp.external.session_expiry_interval = "14d"
     http.laddr = "0.0.0.0:6060"
     plugins.dir = "plugins/"
     plugins.default_startups = ["rmqtt-cluster-raft", "rmqtt-http-api"]

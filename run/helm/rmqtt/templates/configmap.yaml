@@ -29,6 +29,9 @@ data:
     {{- if not (regexMatch "(?m)^[^#\\n]*message_retry_interval" (default "" $.Values.config)) }}
     listener.{{ $kind }}.external.message_retry_interval = "0"
     {{- end }}
+    {{- if not (regexMatch "(?m)^[^#\\n]*\\bsession_expiry_interval" (default "" $.Values.config)) }}
+    listener.{{ $kind }}.external.session_expiry_interval = "14d"
+    {{- end }}
     {{- end }}
     {{- if .Values.tls.secretName }}
     listener.tls.external.cert = "/etc/rmqtt-tls/tls.crt"

@@ -19,6 +19,7 @@ const PRESETS = {
   max_mqueue_len: 100000,
   message_expiry_interval: "0",
   message_retry_interval: "0",
+  session_expiry_interval: "14d",
 };
 
 const pathOf = (node, name) => `/nodes/${node}/listeners/${encodeURIComponent(name)}`;

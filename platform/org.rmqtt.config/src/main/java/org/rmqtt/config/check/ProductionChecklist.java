@@ -226,6 +226,10 @@ final class ProductionChecklist {
                 each -> !each.has("max_mqueue_len"),
                 ".max_mqueue_len is not set: 1,000 messages per client are queued"));
         findings.addAll(listeners(each -> !each.has("message_expiry_interval"), ".message_expiry_interval" + expiry));
+        findings.addAll(
+                listeners(
+                        each -> !each.has("session_expiry_interval"),
+                        ".session_expiry_interval is not set: an MQTT 3 client that is offline for 2 hours loses its session and its messages"));
         findings.addAll(unsetInApi("message_expiry_interval", expiry));
         startedWith("bridges.0.expiry_interval").forEach(plugin -> {
             Configured bridges = Configured.plugin(loaded, plugin);

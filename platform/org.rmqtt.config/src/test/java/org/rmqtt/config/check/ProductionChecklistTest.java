@@ -54,11 +54,13 @@ class ProductionChecklistTest {
             message_expiry_interval = '0'
             max_publishes_per_second = 5
             max_connections_per_address = 7
+            session_expiry_interval = '14d'
             [listener.tcp.local]
             addr = '127.0.0.1:1883'
             allow_anonymous = true
             max_mqueue_len = 20
             message_expiry_interval = '1h'
+            session_expiry_interval = '2h'
             [listener.ws.off]
             enable = false
             addr = '0.0.0.0:8080'
@@ -134,6 +136,7 @@ class ProductionChecklistTest {
             main | ", cert = 'c'" | "" | http.cert or http.key is not set
             main | max_mqueue_len = 10 | "" | listener.tls.a.max_mqueue_len is not set
             main | message_expiry_interval = '1h' | "" | listener.tcp.local.message_expiry_interval is not set
+            main | session_expiry_interval = '2h' | "" | listener.tcp.local.session_expiry_interval is not set
             main | per_second = 5 | per_second = 0 | listener.tls.a has neither max_publishes_per_second
             main | max_connections_per_address = 7 | "" | listener.tls.a.max_connections_per_address is unlimited
             main | ticket_secret_file = 't' | "" | listener.tls.a.ticket_secret_file is not set

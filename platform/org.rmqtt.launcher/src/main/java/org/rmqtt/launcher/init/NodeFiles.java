@@ -114,6 +114,8 @@ final class NodeFiles {
                 listener.defaults.message_expiry_interval = "0"
                 # No resends to a connected MQTT 3 client, which would get duplicates if it acknowledges late.
                 listener.defaults.message_retry_interval = "0"
+                # An MQTT 3 client that is offline for longer loses its session and its queued messages.
+                listener.defaults.session_expiry_interval = "14d"
                 # A larger packet disconnects its sender. plugins/rmqtt-retainer.toml has the limit for retained messages.
                 listener.defaults.max_packet_size = "2MB"
                 # Raise these for busy publishers, or for many clients behind one address.

@@ -19,12 +19,12 @@ class DeploymentLimitsIT {
     @ValueSource(strings = {"run/cluster", "run/kubernetes.yaml", "run/helm/rmqtt/templates/configmap.yaml"})
     void itHasTheLimitsOfTheShippedFiles(String deployment) throws IOException {
         List<String> limits = Pattern.compile(
-                        "(?m)^listener\\.tcp(\\.external\\.(max_inflight|max_mqueue_len|message_(expiry|retry)_interval) = \\S+)")
+                        "(?m)^listener\\.tcp(\\.external\\.(max_inflight|max_mqueue_len|message_(expiry|retry)_interval|session_expiry_interval) = \\S+)")
                 .matcher(Files.readString(SourceTree.root().resolve("config/rmqtt.toml")))
                 .results()
                 .map(match -> match.group(1))
                 .toList();
-        assertThat(limits).hasSize(4);
+        assertThat(limits).hasSize(5);
         assertThat(SourceTree.root().resolve(deployment))
                 .content(UTF_8)
                 .contains(limits)
