@@ -214,7 +214,8 @@ record CommandLineOptions(
         spec.addOption(OptionSpec.builder("--data-dir")
                 .type(Path.class)
                 .paramLabel("DIR")
-                .description("The data directory. Default: data/<id>. The node persists its state here.")
+                .description(
+                        "The data directory. Default: data/<id>, in the working directory or beside the configuration file. The node persists its state here.")
                 .build());
         addHelp(spec);
     }

@@ -2,6 +2,7 @@ package org.rmqtt.launcher;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -30,13 +31,27 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
             throw new IOException("the configuration file " + config
                     + " is a directory; Docker creates one when a mounted file does not exist");
         }
-        Path data = options.dataDir() == null ? Path.of("data", nodeId(options, config)) : options.dataDir();
+        Path data = options.dataDir() == null
+                ? defaultDataDir(Path.of(""), config, nodeId(options, config))
+                : options.dataDir();
         Path plugins = options.pluginsDir();
         if (plugins != null && !Files.isDirectory(plugins)) {
             throw new IOException("--plugins-dir " + plugins + " is not a directory");
         }
         return new NodeDirectories(
                 config, data.toAbsolutePath().normalize(), plugins == null ? null : plugins.toAbsolutePath());
+    }
+
+    /** {@code data/<id>} in the working directory, unless it exists only beside the configuration file, where {@code init} creates it. */
+    static Path defaultDataDir(Path workingDir, Path config, String nodeId) {
+        Path relative = Path.of("data", nodeId);
+        Path local = workingDir.resolve(relative);
+        return config != null
+                        && !Files.exists(local, LinkOption.NOFOLLOW_LINKS)
+                        && !isHidden(local)
+                        && Files.exists(config.resolveSibling(relative), LinkOption.NOFOLLOW_LINKS)
+                ? config.resolveSibling(relative)
+                : local;
     }
 
     /** The data directory that a command addresses. In the image and the Debian package, the default is that of the service. */

@@ -52,4 +52,15 @@ class NodeDirectoriesTest {
     void refusesAnIdThatIsNoDirectoryName() {
         assertThatThrownBy(() -> dataDirectory("node.id = '../12'", UTF_8)).hasMessageContaining("node.id = ../12");
     }
+
+    @Test
+    void usesTheDataBesideTheFileUnlessTheWorkingDirectoryHasItsOwn() throws IOException {
+        Path working = directory.resolve("working");
+        Path config = directory.resolve("secure/rmqtt.toml");
+        assertThat(NodeDirectories.defaultDataDir(working, config, "1")).isEqualTo(working.resolve("data/1"));
+        Path beside = Files.createDirectories(config.resolveSibling("data/1"));
+        assertThat(NodeDirectories.defaultDataDir(working, config, "1")).isEqualTo(beside);
+        Path existing = Files.createDirectories(working.resolve("data/1"));
+        assertThat(NodeDirectories.defaultDataDir(working, config, "1")).isEqualTo(existing);
+    }
 }

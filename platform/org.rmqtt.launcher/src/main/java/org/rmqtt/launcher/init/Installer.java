@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.stream.Stream;
 
 /** Writes the files of a {@link Setup}, and says how to use them. */
 public final class Installer {
+    private static final Path SERVICE_DATA = Path.of("/var/lib/rmqtt/data");
+
     private final Setup setup;
     private final Passwords passwords;
     private final String password = NodeFiles.secret(12);
@@ -53,13 +56,40 @@ public final class Installer {
                 : setup.nodes().stream()
                         .map(node -> directory.resolve(node.replace(':', '_')))
                         .toList();
+        List<Path> dataDirs = new ArrayList<>();
         for (int i = 0; i < homes.size(); i++) {
             Path home = homes.get(i);
+            if (!isService()) {
+                dataDirs.add(dataDir(home, i + 1));
+            }
             Stream.of(texts.of(i + 1), shared)
                     .forEach(each -> each.forEach((name, text) -> files.put(home.resolve(name), text)));
         }
-        new PrivateFiles(directory).create(files);
+        new PrivateFiles(directory).create(files, dataDirs);
         explain(directory, homes, out);
+    }
+
+    private boolean isService() {
+        return setup.installDir().equals(PrivateFiles.SERVICE_DIRECTORY);
+    }
+
+    private static Path dataDir(Path home, int nodeId) {
+        return home.resolve("data").resolve(Integer.toString(nodeId));
+    }
+
+    /** The commands name the data directory, so that they do not depend on the working directory. */
+    private void explainStart(PrintStream out) {
+        String start = "  rmqttd -f " + word(setup.installDir().resolve("rmqtt.toml")) + " --data-dir ";
+        if (isService()) {
+            out.println("Start the broker with systemctl restart rmqtt, or without the Debian package:");
+            out.println(start + word(SERVICE_DATA));
+            return;
+        }
+        for (int i = 0; i < Math.max(1, setup.nodes().size()); i++) {
+            out.println("Start the broker"
+                    + (setup.nodes().isEmpty() ? "" : " on " + setup.nodes().get(i)) + ":");
+            out.println(start + word(dataDir(setup.installDir(), i + 1)));
+        }
     }
 
     private static void delete(Path directory) throws IOException {
@@ -84,8 +114,7 @@ public final class Installer {
                     + setup.nodes().get(i));
         }
         out.println();
-        out.println("Start the broker:");
-        out.println("  rmqttd -f " + word(setup.installDir().resolve("rmqtt.toml")));
+        explainStart(out);
         out.println("Publish a message. The password is shown only now:");
         // on port 8883, Mosquitto's clients trust the CAs of the system by default
         out.println("  mosquitto_pub -h " + setup.names().get(0) + " -p 8883"

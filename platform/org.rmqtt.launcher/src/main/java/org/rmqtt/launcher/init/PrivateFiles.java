@@ -16,10 +16,10 @@ import java.util.Map;
 
 /** Creates files below a directory that only the broker's user can read. */
 record PrivateFiles(Path root) {
-    private static final Path SERVICE_DIRECTORY = Path.of("/etc/rmqtt");
+    static final Path SERVICE_DIRECTORY = Path.of("/etc/rmqtt");
 
-    /** Creates none if one exists. */
-    void create(Map<Path, String> files) throws IOException {
+    /** Creates nothing if one of the files exists. */
+    void create(Map<Path, String> files, List<Path> directories) throws IOException {
         for (Path file : files.keySet()) {
             if (Files.exists(file, NOFOLLOW_LINKS)) {
                 throw new IOException(file + " exists, so nothing was written; move it away, or use another directory");
@@ -30,6 +30,9 @@ record PrivateFiles(Path root) {
             createDirectory(file.getKey().resolveSibling(".").normalize(), created);
             created.add(Files.createFile(file.getKey(), mode("rw-------")));
             Files.writeString(file.getKey(), file.getValue(), NOFOLLOW_LINKS);
+        }
+        for (Path directory : directories) {
+            createDirectory(directory, created);
         }
         if (isPosix() && "root".equals(System.getProperty("user.name"))) {
             UserPrincipal owner = brokerUser();

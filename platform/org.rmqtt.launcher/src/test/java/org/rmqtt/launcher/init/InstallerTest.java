@@ -1,9 +1,10 @@
 package org.rmqtt.launcher.init;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.OutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,12 +20,17 @@ class InstallerTest {
     @TempDir
     Path directory;
 
-    private void install(String... nodes) throws Exception {
+    private String install(String... nodes) throws Exception {
+        return installFor(Path.of("/etc/rmqtt"), nodes);
+    }
+
+    private String installFor(Path installDir, String... nodes) throws Exception {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
         Optional<Path> pem = Optional.of(Files.writeString(directory.resolve("own.pem"), ""));
-        Setup setup =
-                new Setup(List.of("mqtt"), "ada", pem, pem, "https://a/\"b", List.of(nodes), Path.of("/etc/rmqtt"));
+        Setup setup = new Setup(List.of("mqtt"), "ada", pem, pem, "https://a/\"b", List.of(nodes), installDir);
         new Installer(setup, (file, user, password) -> Files.writeString(file, user))
-                .install(directory, new PrintStream(OutputStream.nullOutputStream()));
+                .install(directory, new PrintStream(printed, true, UTF_8));
+        return printed.toString(UTF_8);
     }
 
     @Test
@@ -64,5 +70,23 @@ class InstallerTest {
     @ValueSource(strings = {"..", "a/b", "a b", "-signer", "a:1883"})
     void aNodeMustBeAHost(String node) {
         assertThatThrownBy(() -> install(node)).hasMessageContaining("is not a host name");
+    }
+
+    @Test
+    void thePrintedCommandNamesTheNewDataDirectory() throws Exception {
+        assertThat(installFor(directory)).contains("--data-dir " + directory.resolve("data/1"));
+        assertThat(directory.resolve("data/1")).isEmptyDirectory();
+    }
+
+    @Test
+    void eachNodeHasItsOwnDataDirectory() throws Exception {
+        assertThat(installFor(Path.of("/srv"), "a", "b")).containsSubsequence("broker on b", "--data-dir /srv/data/2");
+        assertThat(directory.resolve("b/data/2")).isEmptyDirectory();
+    }
+
+    @Test
+    void theServiceKeepsItsDataDirectory() throws Exception {
+        assertThat(install()).contains("--data-dir /var/lib/rmqtt/data");
+        assertThat(directory.resolve("data")).doesNotExist();
     }
 }

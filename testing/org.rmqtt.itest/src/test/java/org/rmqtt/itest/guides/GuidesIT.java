@@ -144,8 +144,8 @@ class GuidesIT {
         String password = init();
         shell("echo change-me | rmqttd passwd passwd pump");
         Files.write(config().path().resolve("nbirth.bin"), new byte[] {0x08, 1, 0x18, 0});
-        Files.createSymbolicLink(
-                Files.createDirectory(config().path().resolve("data")).resolve("1"), directory.resolve("data"));
+        Files.delete(config().path().resolve("data/1"));
+        Files.createSymbolicLink(config().path().resolve("data/1"), directory.resolve("data"));
         for (List<String> guides : FOLLOWED) {
             configure(guides);
             try (BrokerProcess broker = BrokerProcess.in(directory)
