@@ -81,7 +81,10 @@ class AbsentStorageIT {
 
             api.call("PUT", "/plugins/1/" + PLUGIN + "/unload", null);
             publisher.publish("t", "3", 1);
+            api.await("/alarms", answer -> answer.object().get("now").toString().contains("in memory only"));
             api.call("PUT", "/plugins/1/" + PLUGIN + "/load", null);
+            api.await(
+                    "/alarms", answer -> !answer.object().get("now").toString().contains("in memory only"));
 
             configure(broker, "storage.type = 'ram'\n");
             bundle(broker, "stop");

@@ -126,6 +126,7 @@ public final class PluginStarter {
     private final SecurityWatch security;
     private final DeploymentWatch deployments;
     private final ServiceRegistration<AlarmSource> alarms;
+    private final ServiceRegistration<AlarmSource> storageAlarm;
     private final ServiceRegistration<PluginRegistry> registration;
     private final ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread made = new Thread(task, "rmqtt-plugins");
@@ -163,6 +164,7 @@ public final class PluginStarter {
         late = new LatePlugins(context, plugins);
         security = new SecurityWatch(context, components, access, required, late);
         alarms = context.registerService(AlarmSource.class, security, null);
+        storageAlarm = context.registerService(AlarmSource.class, new StorageWatch(plugins, () -> wanted), null);
         context.addBundleListener(arrivals);
 
         List<String> resumed = resumed(config);
@@ -417,6 +419,7 @@ public final class PluginStarter {
         later.shutdownNow();
         security.close();
         alarms.unregister();
+        storageAlarm.unregister();
         registration.unregister();
     }
 }

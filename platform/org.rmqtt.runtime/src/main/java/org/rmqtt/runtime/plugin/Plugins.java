@@ -128,6 +128,11 @@ final class Plugins implements PluginRegistry {
         return unloaded.contains(name);
     }
 
+    /** False again when its bundle is started, whoever starts it. */
+    boolean isStorageUnloaded() {
+        return isUnloaded(STORAGE) && !switches.isOn(STORAGE);
+    }
+
     /** Whether a plug-in is part of the build, so that nothing but this class starts it. */
     boolean isShipped(String name) {
         return has(name) && look(name).filter(deployments::has).isEmpty();
