@@ -5,6 +5,7 @@ import { duration, number, time } from "/dashboard/format.js";
 import { ask, button, field, qos, risky } from "/dashboard/forms.js";
 import { nodeName } from "/dashboard/nodes.js";
 import { banFields, bansOf } from "/dashboard/pages/access.js";
+import { causesOf } from "/dashboard/pages/alarms.js";
 import { presence } from "/dashboard/pages/clients.js";
 import { throttleTable } from "/dashboard/pages/throttled.js";
 import { actions, excerpt, group, heading, link, list, long, missing, note, short, table, warning, yesOrNo } from "/dashboard/views.js";
@@ -16,6 +17,7 @@ const CAUSES = {
   expired: "Messages were queued for longer than their Message Expiry Interval or message_expiry_interval.",
   "too large": "Messages exceeded the Maximum Packet Size in the client's CONNECT.",
   refused: "An access rule or a plug-in rejected messages from or to this client.",
+  "session expired": "The client was offline for longer than its session expiry.",
 };
 
 function buttons(clientid, session) {
@@ -76,8 +78,9 @@ export async function client({ id: clientid }) {
   const paths = ["/clients", "/subscriptions", "/sessions/drops", "/sessions/errors", "/throttled"];
   const [found, filters, drops, errors, throttled] = await Promise.all(paths.map((path) => get(path, { clientid })));
   const session = found.find((row) => !row.error);
-  const [lost] = drops.items;
-  const reasons = Object.entries(lost?.reasons ?? {}).map(([reason, count]) => [t(reason), count, [t(CAUSES[reason] ?? "")]]);
+  // each node that has held the session has its own record
+  const [lost] = [...drops.items].sort((one, other) => other.ts - one.ts);
+  const reasons = drops.items.flatMap((row) => causesOf(row).map(({ reason, count, key, ts }) => [t(reason), count || "?", [t(CAUSES[reason] ?? "")], [key], time(ts), nodeName(row.node_id)]));
   const canSteer = may("operate") && !clientid.startsWith("$rmqtt/");
   const end = (topic) => risky("Unsubscribe", t("Unsubscribe from {0}? The client is not notified.", short(topic)), () => call("POST", "/mqtt/unsubscribe", { clientid, topic }));
   return [
@@ -86,7 +89,7 @@ export async function client({ id: clientid }) {
     session ? groups(session) : [missing(found), note("This client has no session.")],
     throttled.items.length > 0 && [heading("Throttling"), throttleTable(throttled.items)],
     heading("Dropped"),
-    table(["Reason", "Messages", "Cause"], reasons, "No messages were dropped."),
+    table(["Reason", "Messages", "Cause", "Key", "Last dropped", "Node"], reasons, "No messages were dropped."),
     lost && note("Last dropped at {0}, on topic {1}.", time(lost.ts), lost.last_topic ?? "-"),
     heading("Subscriptions"),
     table(["Topic filter", "QoS", "Share group", ""], filters.map((row) => [row.text, row.qos, row.share, canSteer && end(row.text)])),

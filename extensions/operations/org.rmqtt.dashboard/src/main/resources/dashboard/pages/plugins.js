@@ -45,9 +45,10 @@ function buttons(name, places, isCluster) {
   const untilRestart = isCluster ? "Start {0}? If you choose one node, it runs until that node restarts." : "Start {0}? It runs until the node restarts.";
   // a security plug-in starts again after a restart
   const start = /^rmqtt-(auth-.*|acl|ban|tenants)$/.test(name) ? "Start {0}?" : untilRestart;
+  const stop = name === "rmqtt-session-storage" ? "Stop {0}? Acknowledged messages are then in memory only, and a restart loses them." : "Stop {0}? Clients stay connected.";
   return actions(
     turn("Start", [t(start, name), name.startsWith("rmqtt-auth-") && t("Connected clients that it does not accept are disconnected.")].filter(Boolean).join(" "), "load", where("STOPPED")),
-    name !== "rmqtt-http-api" && turn("Stop", t("Stop {0}? Clients stay connected.", name), "unload", where("ACTIVE", "FAILED")),
+    name !== "rmqtt-http-api" && turn("Stop", t(stop, name), "unload", where("ACTIVE", "FAILED")),
     there.length > 0 && !WITHOUT_KEYS.includes(name) && button("Configure", () => configure(name, there, isCluster)),
   );
 }

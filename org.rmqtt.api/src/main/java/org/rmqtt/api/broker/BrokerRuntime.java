@@ -203,10 +203,10 @@ public interface BrokerRuntime {
      */
     Map<String, HistogramView> histograms();
 
-    /** Of the sessions of this node that have lost a message since some time, those that have lost most, in that order. */
+    /** Of the clients that have lost a message on this node since some time, those that have lost most, in that order. */
     CompletionStage<List<DropView>> drops(long sinceMillis, int limit);
 
-    /** What one session of this node has lost; empty if nothing. */
+    /** What one client has lost on this node, also in recent sessions that have ended; empty if nothing. */
     CompletionStage<Optional<DropView>> drops(String clientId);
 
     /** The delayed messages of this node, in no order. It completes on a loop: sort them elsewhere. */

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.lease.WorkQueue.Lease;
 import org.rmqtt.api.mqtt.Message;
@@ -71,6 +72,11 @@ public final class DeadLetterStore<F extends Feed> {
         @Override
         public void acknowledge() {
             batch.acknowledgeOne(index);
+        }
+
+        @Override
+        public void recordDrop(DropReason reason) {
+            batch.recordDrop(index, reason);
         }
 
         @Override
@@ -207,6 +213,7 @@ public final class DeadLetterStore<F extends Feed> {
         List<Slot> expired = stored("").stream()
                 .filter(slot -> now - slot.lease.message().createdMillis() > maxAgeMillis)
                 .toList();
+        expired.forEach(slot -> slot.lease.recordDrop(DropReason.EXPIRED));
         expired.forEach(this::delete);
         return expired.size();
     }

@@ -13,7 +13,9 @@ public enum DropReason {
     /** The session ended with it in the queue. */
     SESSION_ENDED,
     /** A plug-in or an authoriser refused it. */
-    REFUSED;
+    REFUSED,
+    /** Its record is damaged or missing. No event has this reason, because the message cannot be read. */
+    STORAGE_FAILURE;
 
     /** In words, such as {@code queue full}. */
     public String text() {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 
 /**
@@ -33,6 +34,9 @@ public interface Feed extends AutoCloseable {
 
         /** Acknowledges the message at an index, while earlier ones stay in the queue. */
         void acknowledgeOne(int index);
+
+        /** Adds the message at an index to the drop record of the queue. The reader must still acknowledge it. */
+        default void recordDrop(int index, DropReason reason) {}
 
         /** Whether these messages are not this reader's business any more: they come again, or have been dropped. */
         boolean isWithdrawn();

@@ -2,6 +2,7 @@ package org.rmqtt.api.lease;
 
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
@@ -37,6 +38,9 @@ public interface WorkQueue extends Feed {
 
         /** Removes the message from the queue. */
         void acknowledge();
+
+        /** Adds the message to the drop record of the queue. The reader must still acknowledge it. */
+        default void recordDrop(DropReason reason) {}
 
         /** Whether the lease is void: the message has been deleted, or will be leased again, perhaps on another node. */
         boolean isWithdrawn();

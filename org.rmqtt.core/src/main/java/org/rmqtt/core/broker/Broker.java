@@ -46,6 +46,7 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.ShownCounters;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.recovery.EndedSessions;
 import org.rmqtt.core.recovery.JournalBinding;
 import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.recovery.PersistentDelayed;
@@ -124,6 +125,7 @@ public final class Broker implements AutoCloseable {
         nodeDelivery.setOverride(new PluginStrategies(hooks));
         delayed = new DelayedMessages(
                 env, loops.get(0), nodeDelivery.on(loops.get(0)).paced(), this::publishDelayed, memory, passage);
+        delayed.onExpired(this::recordExpired);
         LogSwitch log =
                 new LogSwitch(env, this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
         ClusterSide side = new ClusterSide(env);
@@ -166,8 +168,10 @@ public final class Broker implements AutoCloseable {
         feeds = new Feeds(nodeId, loops, gate, cluster);
         delayed.replicateTo(feeds.delayed());
         keptRetained = new PersistentRetained(retained);
+        EndedSessions ended = new EndedSessions(contexts.get(0).clientEvents().drops()::droppedByRecovery);
+        keptClients.reportEndedTo(ended);
         PersistentInboxes inboxes =
-                new PersistentInboxes(nodeDelivery, loops, registry, keptClients::sessionOf, cluster.replicas());
+                new PersistentInboxes(nodeDelivery, loops, registry, keptClients::sessionOf, cluster.replicas(), ended);
         keptClients.whenMoved(() -> {
             inboxes.persistAll();
             feeds.poke();
@@ -260,6 +264,10 @@ public final class Broker implements AutoCloseable {
         } else {
             ticket.whenDone(whenAccepted);
         }
+    }
+
+    private void recordExpired(Message message) {
+        contexts.get(0).clientEvents().drops().delayedExpired(message);
     }
 
     OperatorWrites operatorWrites() {

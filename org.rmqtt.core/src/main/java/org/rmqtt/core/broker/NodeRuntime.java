@@ -365,13 +365,12 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<List<DropView>> drops(long sinceMillis, int limit) {
-        return SessionViews.drops(broker.services().registry().all(), sinceMillis, limit);
+        return SessionViews.drops(broker.services().registry(), sinceMillis, limit);
     }
 
     @Override
     public CompletionStage<Optional<DropView>> drops(String clientId) {
-        Session session = broker.services().registry().get(clientId);
-        return session == null ? CompletableFuture.completedFuture(Optional.empty()) : SessionViews.drops(session);
+        return SessionViews.drops(broker.services().registry(), clientId);
     }
 
     @Override

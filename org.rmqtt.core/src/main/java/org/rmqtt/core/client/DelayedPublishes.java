@@ -7,6 +7,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.inbox.ReceivedPublishes;
 import org.rmqtt.core.session.BrokerMessages;
+import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 
@@ -54,7 +55,13 @@ final class DelayedPublishes {
         durable.add();
         DelayedMessages.Outcome outcome = BrokerMessages.delay(context, later, seconds, withRecord, durable::settle);
         if (outcome == DelayedMessages.Outcome.REFUSED) {
-            routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, "too many delayed messages are queued");
+            routing.refuse(
+                    message,
+                    qos,
+                    packetId,
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "too many delayed messages are queued",
+                    DropCause.DELAYED_LIMIT);
         } else if (outcome == DelayedMessages.Outcome.WAITS) {
             if (isOnReplicas) {
                 received().routed(packetId, received().picks(packetId), durable);

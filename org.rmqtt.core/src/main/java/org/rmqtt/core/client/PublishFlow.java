@@ -3,7 +3,6 @@ package org.rmqtt.core.client;
 import java.util.Objects;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
-import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -28,6 +27,7 @@ import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.DrainReserves;
+import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.ReservedAddresses;
 import org.rmqtt.core.session.Session;
@@ -409,7 +409,7 @@ final class PublishFlow {
 
     private void refuse(Incoming incoming, Interception.Refuse refusal) {
         if (refusal.disconnect()) {
-            context.clientEvents().dropped(session, incoming.message(), DropReason.REFUSED);
+            context.clientEvents().publishRefused(session, incoming.message(), DropCause.REFUSED, false);
             client.disconnect(refusal.reason(), refusal.reasonString());
         } else {
             routing.refuse(

@@ -1,7 +1,6 @@
 package org.rmqtt.core.client;
 
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -16,6 +15,7 @@ import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 
@@ -112,8 +112,12 @@ final class PublishRouting {
 
     /** MQTT 3 has no negative acknowledgement: the client gets a positive one, and the message is dropped [MQTT-3.3.5-2]. */
     void refuse(Message message, QoS qos, int packetId, ReasonCode reason, String detail) {
+        refuse(message, qos, packetId, reason, detail, DropCause.REFUSED);
+    }
+
+    void refuse(Message message, QoS qos, int packetId, ReasonCode reason, String detail, DropCause cause) {
         context.counters().add(Counter.PUBLISH_ERROR);
-        context.clientEvents().dropped(session, message, DropReason.REFUSED);
+        context.clientEvents().publishRefused(session, message, cause, !v5 && qos != QoS.AT_MOST_ONCE);
         if (qos == QoS.EXACTLY_ONCE) {
             if (v5) {
                 session.unreleased().remove(packetId);

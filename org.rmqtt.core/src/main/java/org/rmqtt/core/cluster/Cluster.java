@@ -113,8 +113,9 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         this.liveness = new Liveness(parts.nodeId(), hub);
         this.retainedSync =
                 new RetainedSync(parts.retained(), hub, parts.loops().get(0), env::nanoTime);
-        this.reaper = new SessionReaper(parts.registry());
-        this.losses = new SessionLosses(env, parts.log(), parts.counters());
+        this.reaper = new SessionReaper(env, parts.registry());
+        this.losses = new SessionLosses(
+                env, parts.log(), parts.counters(), parts.registry().drops());
         this.inboxes = new InboxMover(
                 parts.nodeId(),
                 parts.loops(),

@@ -68,6 +68,7 @@ public final class DelayedMessages {
     private volatile boolean immediate = true;
     private volatile Journal journal;
     private volatile Replicas replicas;
+    private volatile Consumer<Message> expiryListener = message -> {};
     private long order;
     private boolean isReleasing;
 
@@ -369,6 +370,11 @@ public final class DelayedMessages {
         }
     }
 
+    /** Sets who is told, on the loop, of a message that has expired before it was due. */
+    public void onExpired(Consumer<Message> listener) {
+        expiryListener = listener;
+    }
+
     private void publishNext() {
         isReleasing = false;
         if (!isAnyDue() || !passage.enter(() -> loop.execute(this::release))) {
@@ -381,6 +387,7 @@ public final class DelayedMessages {
         if (!message.isExpired(env.currentTimeMillis())) {
             publisher.publish(message, () -> forget(due));
         } else {
+            expiryListener.accept(message);
             forget(due);
         }
         release();

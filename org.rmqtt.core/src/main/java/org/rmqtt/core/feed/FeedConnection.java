@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.mqtt.Message;
@@ -89,6 +90,13 @@ class FeedConnection extends InnerConnection {
         public void acknowledgeOne(int index) {
             Objects.checkIndex(index, all.size());
             acknowledge(index, index + 1);
+        }
+
+        @Override
+        public void recordDrop(int index, DropReason reason) {
+            if (!isWithdrawn()) {
+                droppedByReader(all.get(index), reason);
+            }
         }
 
         private void acknowledge(int from, int to) {
@@ -332,6 +340,15 @@ class FeedConnection extends InnerConnection {
         if (!part.isWithdrawn()) {
             read(() -> reader.accept(part));
         }
+    }
+
+    /** Any thread. */
+    void droppedByReader(Message message, DropReason reason) {
+        onLoop(() -> {
+            if (isConnected()) {
+                session().context().clientEvents().drops().droppedByReader(session(), message, reason);
+            }
+        });
     }
 
     boolean isFlowing() {

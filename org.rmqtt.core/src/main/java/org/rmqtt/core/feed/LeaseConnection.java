@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
@@ -43,6 +44,13 @@ final class LeaseConnection extends FeedConnection {
         public void acknowledge() {
             acknowledged.add(slot);
             refresh();
+        }
+
+        @Override
+        public void recordDrop(DropReason reason) {
+            if (!isWithdrawn()) {
+                droppedByReader(message, reason);
+            }
         }
 
         @Override

@@ -77,6 +77,8 @@ public enum Counter {
     DROPPED_EXPIRED("messages.dropped.expired"),
     DROPPED_TOO_LARGE("messages.dropped.too.large"),
     DROPPED_SESSION_ENDED("messages.dropped.session.ended"),
+    DROPPED_SESSION_EXPIRED("messages.dropped.session.expired"),
+    DROPPED_STORAGE_FAILURE("messages.dropped.storage.failure"),
     DROPPED_REFUSED("messages.dropped.refused"),
     QOS0_SKIPPED("messages.qos0.skipped"),
     RETAINED_REFUSED("retained.refused"),

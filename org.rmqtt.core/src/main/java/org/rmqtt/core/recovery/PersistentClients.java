@@ -40,6 +40,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     private boolean isPromise;
 
     private RecoveredClients earlier = new RecoveredClients();
+    private EndedSessions ended = new EndedSessions((clientId, cause, count) -> {});
     private Runnable moved = () -> {};
 
     /** What was known of clients when the journal is replaced; empty but for a moment. */
@@ -135,12 +136,17 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         RecoveredClients found = earlier;
         if (journal == null || !found.isEmpty()) {
             node.refill((empty, self, isHere) -> {
-                found.fill(empty, self, isHere, env.currentTimeMillis());
+                found.fill(empty, self, isHere, env.currentTimeMillis(), ended);
                 use(newJournal);
             });
         }
         node.with(alone -> start(newJournal, alone));
         earlier = new RecoveredClients();
+    }
+
+    /** Sets where the sessions go that recovery does not continue; before the first journal. */
+    public void reportEndedTo(EndedSessions sessions) {
+        ended = sessions;
     }
 
     /** Forgets the record numbers of the previous journal first: other threads drop wills by their numbers. */

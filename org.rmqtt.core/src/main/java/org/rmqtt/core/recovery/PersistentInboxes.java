@@ -42,6 +42,7 @@ public final class PersistentInboxes implements PersistentPart {
     private final SessionRegistry registry;
     private final SessionNumbers numbers;
     private final ReplicaJournal replicas;
+    private final EndedSessions ended;
     private InboxScan scan;
 
     /** {@code numbers} knows which sessions of a standalone node outlive their connections. */
@@ -50,7 +51,8 @@ public final class PersistentInboxes implements PersistentPart {
             List<SessionLoop> loops,
             SessionRegistry registry,
             SessionNumbers numbers,
-            ReplicaJournal replicas) {
+            ReplicaJournal replicas,
+            EndedSessions ended) {
         this.delivery = delivery;
         this.node = delivery.journal();
         this.env = node.env();
@@ -58,6 +60,7 @@ public final class PersistentInboxes implements PersistentPart {
         this.registry = registry;
         this.numbers = numbers;
         this.replicas = replicas;
+        this.ended = ended;
     }
 
     private LoopJournal journalOf(SessionLoop loop) {
@@ -110,6 +113,7 @@ public final class PersistentInboxes implements PersistentPart {
             if (found.owner().inbox() != 0) {
                 replicas.restore(found.owner().inbox(), found.records());
             } else if (session == null) {
+                ended.dropping(found.owner().session(), found.records());
                 found.records().clear();
             } else {
                 CompletableFuture<Void> loaded = new CompletableFuture<>();
@@ -119,6 +123,7 @@ public final class PersistentInboxes implements PersistentPart {
             }
         }
         scan = null;
+        ended.clear();
         replicas.identity().guard(journal);
         // a client that connects meanwhile must not begin a second inbox
         node.use(journal, (clientId, epoch) -> SessionNumbers.NOT_KEPT);

@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.session.DropCause;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
@@ -119,7 +120,7 @@ final class RecoveredClients {
      * Puts sessions that go on and wills that are owed into a state. A client that has a session in this process already is
      * left out; but what it owed before is owed still.
      */
-    void fill(BrokerState state, NodeRef self, Predicate<String> isHere, long now) {
+    void fill(BrokerState state, NodeRef self, Predicate<String> isHere, long now, EndedSessions ended) {
         List<Owed> due = new ArrayList<>();
         // built one at a time, because all commands together are as large as the state
         List<Supplier<Command.Import>> sessions = new ArrayList<>();
@@ -139,6 +140,12 @@ final class RecoveredClients {
                 sessions.add(() -> session(client, self, pending, now));
             } else {
                 clients.remove(id);
+                if (client.proto().getExpirySeconds() > 0) {
+                    ended.add(
+                            client.session(),
+                            id,
+                            isHere.test(id) ? DropCause.SESSION_REPLACED : DropCause.SESSION_EXPIRED);
+                }
             }
         }
         wills.values().forEach(due::addAll);

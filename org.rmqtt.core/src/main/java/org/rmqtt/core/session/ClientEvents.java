@@ -1,7 +1,6 @@
 package org.rmqtt.core.session;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
@@ -16,25 +15,26 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.EventType;
 import org.rmqtt.core.topic.DirectTopics;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What happens to the clients and sessions of one loop: counted, and told to the listeners that want it. An event that
  * nobody wants is not made. Confined to the loop.
  */
 public final class ClientEvents {
-    private static final Logger LOG = LoggerFactory.getLogger(ClientEvents.class);
-    private static final int MAX_LINES_PER_SECOND = 20;
 
     private final SessionServices services;
     private final Counters.Page counters;
-    private long loggedSecond;
-    private int linesLogged;
+    private final DropRecorder drops;
 
     ClientEvents(SessionServices services, Counters.Page counters) {
         this.services = services;
         this.counters = counters;
+        this.drops = new DropRecorder(services);
+    }
+
+    /** Records drops that no metric counts and no listener gets. */
+    public DropRecorder drops() {
+        return drops;
     }
 
     private boolean wants(EventType type) {
@@ -273,15 +273,31 @@ public final class ClientEvents {
     /** There was no memory for a message; to its client that is a full queue. */
     void droppedForMemory(Session session, Message message) {
         session.context().delivery().memory().budget().notices().dropped(session.clientId());
-        session.drops().add(DropReason.QUEUE_FULL, 1, services.env().currentTimeMillis());
+        drops.add(session, DropCause.MEMORY, 1, message);
         emitDropped(session, message, DropReason.QUEUE_FULL);
+    }
+
+    /** A PUBLISH is refused. It is logged as a drop if its MQTT 3 client gets a positive acknowledgement. */
+    public void publishRefused(Session session, Message message, DropCause cause, boolean isAcknowledged) {
+        counters.add(cause.counter);
+        if (isAcknowledged) {
+            drops.add(session, cause, 1, message);
+        } else {
+            drops.addUnlogged(session, cause, 1, message);
+        }
+        emitDropped(session, message, cause.reason);
     }
 
     /** A message does not reach the client of a session. */
     public void dropped(Session session, Message message, DropReason reason) {
-        droppedUnread(session, reason, 1);
-        emitDropped(session, message, reason);
-        if (reason == DropReason.EXPIRED && wants(EventType.MESSAGE_EXPIRED)) {
+        dropped(session, message, DropCause.of(reason, session));
+    }
+
+    void dropped(Session session, Message message, DropCause cause) {
+        drops.add(session, cause, 1, message);
+        counters.add(cause.counter);
+        emitDropped(session, message, cause.reason);
+        if (cause.reason == DropReason.EXPIRED && wants(EventType.MESSAGE_EXPIRED)) {
             emit(
                     EventType.MESSAGE_EXPIRED,
                     new BrokerEvent.MessageExpired(
@@ -294,45 +310,10 @@ public final class ClientEvents {
 
     /** The same for messages that are not in memory: nobody is told which. */
     void droppedUnread(Session session, DropReason reason, int count) {
-        boolean isLoss = reason != DropReason.SESSION_ENDED && reason != DropReason.REFUSED;
-        // a bridge logs the drops of its own queue
-        if (isLoss && !session.drops().isLogged() && !session.outbound().isFeed()) {
-            logFirstDrop(session, reason);
-        }
-        session.drops().add(reason, count, services.env().currentTimeMillis());
-        counters.add(
-                switch (reason) {
-                    case QUEUE_FULL -> Counter.DROPPED_QUEUE_FULL;
-                    case EXPIRED -> Counter.DROPPED_EXPIRED;
-                    case TOO_LARGE -> Counter.DROPPED_TOO_LARGE;
-                    case SESSION_ENDED -> Counter.DROPPED_SESSION_ENDED;
-                    case REFUSED -> Counter.DROPPED_REFUSED;
-                },
-                count);
-    }
-
-    /** Logs once for each session. If the loop is over its rate, a later drop of the session is logged instead. */
-    private void logFirstDrop(Session session, DropReason reason) {
-        String remedy =
-                switch (reason) {
-                    case EXPIRED -> "see the message's expiry and the listener's message_expiry_interval";
-                    case TOO_LARGE -> "see the client's Maximum Packet Size";
-                    default ->
-                        "the limit is max_mqueue_len = " + session.outbound().maxQueued();
-                };
-        long second = TimeUnit.NANOSECONDS.toSeconds(services.env().nanoTime());
-        linesLogged = second == loggedSecond ? linesLogged : 0;
-        loggedSecond = second;
-        if (linesLogged < MAX_LINES_PER_SECOND) {
-            linesLogged++;
-            session.drops().setLogged();
-            LOG.atWarn()
-                    .addKeyValue("clientid", session.clientId())
-                    .log(
-                            "Dropped a message for client {}: {}; {}. Further drops for this session are only counted",
-                            session.clientId(),
-                            reason.text(),
-                            remedy);
+        if (count > 0) {
+            DropCause cause = DropCause.of(reason, session);
+            drops.add(session, cause, count, null);
+            counters.add(cause.counter, count);
         }
     }
 
@@ -342,7 +323,7 @@ public final class ClientEvents {
     }
 
     private void emitDropped(Session session, Message message, DropReason reason) {
-        session.drops().lastWas(message);
+
         if (wants(EventType.MESSAGE_DROPPED)) {
             emit(
                     EventType.MESSAGE_DROPPED,

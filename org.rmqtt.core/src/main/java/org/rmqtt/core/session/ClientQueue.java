@@ -434,7 +434,7 @@ final class ClientQueue implements Iterable<Queued> {
             }
         }
         if (entries.size() < reading.count) {
-            outbound.droppedUnread(reading.count - entries.size());
+            outbound.droppedUnread(reading.count - entries.size(), DropReason.STORAGE_FAILURE);
         }
         from.portion.learn(entries.size(), bytes);
         from.tellWaiting();
@@ -467,7 +467,7 @@ final class ClientQueue implements Iterable<Queued> {
                     "Lost {} queued messages for client {}: they were only in a session storage that was removed",
                     count,
                     outbound.session().clientId());
-            outbound.droppedUnread(count);
+            outbound.droppedUnread(count, DropReason.STORAGE_FAILURE);
             far.shelf.drop(far.shelf.size());
             far = new Far(new EvictedQueue(outbound.session().inbox()), far.late);
         }

@@ -254,6 +254,10 @@ public final class FeedQueue implements QueuePolicy {
         int sent = underWay + outbound.inflightMessages().forgetAll();
         long count = (long) unwanted + sent;
         dropped += sent;
+        if (count > 0) {
+            Session session = outbound.session();
+            session.context().clientEvents().drops().add(session, DropCause.DELETED, unwanted + sent, null);
+        }
         outbound.drain();
         return count;
     }

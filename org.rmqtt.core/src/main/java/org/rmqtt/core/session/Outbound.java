@@ -330,6 +330,8 @@ public final class Outbound {
         if (isWithheld(message)) {
             if (share != null || !isUnreadable(message)) {
                 SharedCopies.withheld(session, message, qos, share);
+            } else {
+                clientEvents().drops().add(session, DropCause.REFUSED, 1, message);
             }
             settle(kept);
             return false;
@@ -380,7 +382,7 @@ public final class Outbound {
             counters().add(Counter.QOS0_SKIPPED);
             missed(entry);
         } else if (!capacity.admits(entry)) {
-            drop(entry, DropReason.QUEUE_FULL);
+            drop(entry, isFeed() ? DropCause.QUEUE_FULL : DropCause.TENANT_QUOTA);
         } else if (line.add(entry) && line == queue) {
             counters().queued(line.size());
             queuePolicy.queued(entry.message());
@@ -428,16 +430,24 @@ public final class Outbound {
 
     /** A message does not reach the client. */
     void drop(Queued entry, DropReason reason) {
-        if (reason == DropReason.QUEUE_FULL && redirect(entry)) {
+        drop(entry, DropCause.of(reason, session));
+    }
+
+    private void drop(Queued entry, DropCause cause) {
+        if (cause.reason == DropReason.QUEUE_FULL && redirect(entry)) {
             return;
         }
-        clientEvents().dropped(session, entry.message(), reason);
+        clientEvents().dropped(session, entry.message(), cause);
         missed(entry);
     }
 
     /** Messages that only the journal had do not reach the client. */
     void droppedUnread(int count) {
-        clientEvents().droppedUnread(session, DropReason.QUEUE_FULL, count);
+        droppedUnread(count, DropReason.QUEUE_FULL);
+    }
+
+    void droppedUnread(int count, DropReason reason) {
+        clientEvents().droppedUnread(session, reason, count);
         inflight.entriesDropped(count);
         queuePolicy.dropped(count);
     }

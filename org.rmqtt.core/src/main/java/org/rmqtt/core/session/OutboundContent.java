@@ -223,8 +223,9 @@ record OutboundContent(Outbound outbound) {
      * The session ends; other members of shared groups get what came by their subscriptions.
      *
      * @param missed gets the numbers of the other messages that the client has not acknowledged; null if nobody asks
+     * @param done runs when all messages are passed on or dropped
      */
-    void end(Consumer<Set<Long>> missed) {
+    void end(Consumer<Set<Long>> missed, Runnable done) {
         outbound.detach();
         outbound.release();
         Set<Long> numbers = missed == null ? Set.of() : unacknowledged();
@@ -243,6 +244,7 @@ record OutboundContent(Outbound outbound) {
                             if (missed != null) {
                                 missed.accept(numbers);
                             }
+                            done.run();
                         });
     }
 

@@ -50,8 +50,6 @@ final class QueueQuota {
             return true;
         }
         session.context().counters().add(Counter.TENANT_QUEUE_FULL);
-        // the general line about a full queue would name the wrong limit
-        session.drops().setLogged();
         if (usage.dropped(session.context().env().nanoTime())) {
             LOG.warn(
                     "Tenant {} has reached max_queued_bytes = {}: dropping new messages for its sessions, first for client {}",

@@ -1,11 +1,10 @@
 package org.rmqtt.core.session;
 
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.rmqtt.api.broker.ClientView;
-import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
@@ -53,6 +52,7 @@ public final class Session implements LocalClient {
     private EarlierMessages earlier;
     private RewrittenFilters rewritten;
     private SessionDrops drops;
+    private DropCause endCause = DropCause.SESSION_ENDED;
     private DelayedInbox delayed;
     private volatile long epoch;
     private volatile long previousEpoch = -1;
@@ -485,8 +485,14 @@ public final class Session implements LocalClient {
         return drops;
     }
 
-    Optional<DropView> dropView() {
-        return drops == null || isEnded() ? Optional.empty() : Optional.of(drops.view(clientId));
+    /** Empty once the session has ended, when the {@link DropHistory} has them. */
+    Map<DropCause, DropTally> currentDrops() {
+        return drops == null || isEnded() ? Map.of() : drops.tallies();
+    }
+
+    /** Why the messages of this session are dropped once it has ended. */
+    DropCause endCause() {
+        return endCause;
     }
 
     private static long millis(int seconds) {
@@ -730,6 +736,8 @@ public final class Session implements LocalClient {
     }
 
     private void finish(Residence last) {
+        currentDrops()
+                .forEach((cause, tally) -> context.services().registry().drops().add(clientId, cause, tally));
         residence.moveTo(last, loop());
         if (delayed != null) {
             delayed.withdraw();
@@ -772,15 +780,30 @@ public final class Session implements LocalClient {
 
     /** The session is over; a connection that it has is closed with a reason. */
     public void end(ReasonCode reason, String why) {
+        end(reason, why, DropCause.ofEnd(reason));
+    }
+
+    /** The same, with the cause under which its messages are recorded. */
+    public void end(ReasonCode reason, String why, DropCause cause) {
         assert loop().isInside();
         completeDeferred();
         if (isEnded()) {
             return;
         }
+        endCause = cause;
+        boolean isPersistent = inbox.isPersistent() || (connection == null && cause != DropCause.SESSION_ENDED);
+        if (residence.isRecovering()) {
+            // only its replicas know how many messages it has
+            context.clientEvents().drops().addUnlogged(this, cause, 0, null);
+        }
         finish(Residence.ENDED);
         SessionConnection old = connection;
         connection = null;
-        new OutboundContent(outbound).end(earlier == null ? null : earlier::end);
+        new OutboundContent(outbound).end(earlier == null ? null : earlier::end, () -> {
+            if (isPersistent && drops != null) {
+                context.clientEvents().drops().logEnd(this);
+            }
+        });
         unreleased.clear();
         inbox.end();
         if (old != null) {

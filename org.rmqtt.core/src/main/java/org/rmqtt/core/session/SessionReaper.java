@@ -2,6 +2,7 @@ package org.rmqtt.core.session;
 
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.StateObserver;
 
@@ -10,10 +11,12 @@ import org.rmqtt.state.StateObserver;
  * difference. Called by the applier; each session is ended on its own loop.
  */
 public final class SessionReaper implements StateObserver {
+    private final Environment env;
     private final SessionRegistry registry;
 
     /** Watches the sessions of a registry. */
-    public SessionReaper(SessionRegistry registry) {
+    public SessionReaper(Environment env, SessionRegistry registry) {
+        this.env = env;
         this.registry = registry;
     }
 
@@ -22,8 +25,16 @@ public final class SessionReaper implements StateObserver {
         switch (why) {
             case CLEAN_START -> end(client, ReasonCode.SESSION_TAKEN_OVER, "the session was replaced by a clean start");
             case TERMINATED -> end(client, ReasonCode.ADMINISTRATIVE_ACTION, "an operator ended the session");
-            case LOST -> end(client, ReasonCode.ADMINISTRATIVE_ACTION, "an operator abandoned the session");
-            case EXPIRED -> end(client, ReasonCode.SUCCESS, "the session expired");
+            case LOST -> {
+                // its owner is gone, so every node records it
+                registry.drops().addUncounted(client.clientId(), DropCause.STORAGE_FAILURE, env.currentTimeMillis());
+                end(
+                        client,
+                        ReasonCode.ADMINISTRATIVE_ACTION,
+                        "an operator abandoned the session",
+                        DropCause.STORAGE_FAILURE);
+            }
+            case EXPIRED -> end(client, ReasonCode.SUCCESS, "the session expired", DropCause.SESSION_EXPIRED);
             case DISCONNECTED -> end(client, ReasonCode.SUCCESS, "the connection ended");
             case NODE_LEFT -> {
                 // this node goes on with its sessions in a log of its own
@@ -38,6 +49,10 @@ public final class SessionReaper implements StateObserver {
 
     /** Ends a session unless a later claim has got it meanwhile. */
     private void end(ClientRecord client, ReasonCode reason, String why) {
+        end(client, reason, why, DropCause.ofEnd(reason));
+    }
+
+    private void end(ClientRecord client, ReasonCode reason, String why, DropCause cause) {
         Session session = registry.get(client.clientId());
         if (session == null) {
             return;
@@ -45,7 +60,7 @@ public final class SessionReaper implements StateObserver {
         long epoch = client.epoch();
         Runnable end = () -> {
             if (session.epoch() <= epoch) {
-                session.end(reason, why);
+                session.end(reason, why, cause);
             }
         };
         SessionLoop loop = session.loop();

@@ -17,6 +17,7 @@ public final class SessionRegistry {
     private final ConcurrentMap<String, Session> sessions = new ConcurrentHashMap<>();
     private final ConcurrentMap<Tenant, TenantUsage> tenants = new ConcurrentHashMap<>();
     private final LongAdder identityBytes = new LongAdder();
+    private final DropHistory drops = new DropHistory();
     private volatile boolean storesQos0 = true;
     private volatile WhenFull whenFull = WhenFull.DROP_OLDEST;
 
@@ -28,6 +29,11 @@ public final class SessionRegistry {
     /** All sessions, in no order; a live view. */
     public Collection<Session> all() {
         return sessions.values();
+    }
+
+    /** The drops of the sessions that are no longer here. */
+    public DropHistory drops() {
+        return drops;
     }
 
     /** How many sessions there are. */

@@ -60,29 +60,46 @@ public final class SessionViews {
         return views.done.thenApply(nothing -> List.copyOf(found));
     }
 
-    /** What a session has lost. */
-    public static CompletionStage<Optional<DropView>> drops(Session session) {
-        return CompletableFuture.supplyAsync(session::dropView, session.loop()::execute);
+    /** What a client has lost on this node. */
+    public static CompletionStage<Optional<DropView>> drops(SessionRegistry registry, String clientId) {
+        Session session = registry.get(clientId);
+        return session == null
+                ? CompletableFuture.completedFuture(registry.drops().view(clientId, Map.of()))
+                : CompletableFuture.supplyAsync(
+                        () -> registry.drops().view(clientId, session.currentDrops()), session.loop()::execute);
     }
 
-    /** Of the sessions that have lost a message since some time, those that have lost most. */
-    public static CompletionStage<List<DropView>> drops(Iterable<Session> sessions, long sinceMillis, int limit) {
+    /** Of the clients that have lost a message since some time, those that have lost most. */
+    public static CompletionStage<List<DropView>> drops(SessionRegistry registry, long sinceMillis, int limit) {
+        Map<String, DropView> byClient = new LinkedHashMap<>();
+        registry.drops().largest(sinceMillis, limit).forEach(view -> byClient.put(view.clientId(), view));
         Comparator<DropView> order = Comparator.comparingLong(DropView::total);
         Queue<DropView> worst = new PriorityQueue<>(order);
-        SessionViews views = new SessionViews(sessions, session -> {
-            session.dropView().filter(view -> view.lastMillis() >= sinceMillis).ifPresent(view -> {
-                synchronized (worst) {
-                    worst.add(view);
-                    if (worst.size() > limit) {
-                        worst.poll();
-                    }
-                }
-            });
+        SessionViews views = new SessionViews(registry.all(), session -> {
+            if (session.currentDrops().isEmpty()) {
+                return true;
+            }
+            registry.drops()
+                    .view(session.clientId(), session.currentDrops())
+                    .filter(view -> view.lastMillis() >= sinceMillis)
+                    .ifPresent(view -> {
+                        synchronized (worst) {
+                            worst.add(view);
+                            if (worst.size() > limit) {
+                                worst.poll();
+                            }
+                        }
+                    });
             return true;
         });
         views.next();
-        return views.done.thenApply(
-                nothing -> worst.stream().sorted(order.reversed()).toList());
+        return views.done.thenApply(nothing -> {
+            worst.forEach(view -> byClient.put(view.clientId(), view));
+            return byClient.values().stream()
+                    .sorted(order.reversed())
+                    .limit(limit)
+                    .toList();
+        });
     }
 
     /** How many messages wait for all sessions, and how many are on their way to or from them, by RMQTT's names. */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.bridge.Parcel.Stage;
 
@@ -42,6 +43,12 @@ final class Load {
 
     boolean isWithdrawn() {
         return batch != null && batch.isWithdrawn();
+    }
+
+    void recordDrop(int place, DropReason reason) {
+        if (batch != null) {
+            batch.recordDrop(place, reason);
+        }
     }
 
     /** Before any is sent. */

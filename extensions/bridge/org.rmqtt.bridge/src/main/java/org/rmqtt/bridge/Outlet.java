@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.retry.FailurePolicy.Verdict;
@@ -270,7 +271,9 @@ final class Outlet {
     private void expire(Parcel parcel) {
         String rejection = parcel.rejection;
         if (rejection == null || (parcel.isAmbiguous && !parcel.attempts.isBlamed())) {
-            settle(parcel, Meters.Count.DROPPED);
+            if (settle(parcel, Meters.Count.DROPPED)) {
+                parcel.load.recordDrop(parcel.place, DropReason.EXPIRED);
+            }
         } else {
             deadLetter(parcel, Stage.UNSENT, rejection);
         }

@@ -1,6 +1,7 @@
 package org.rmqtt.bridge;
 
 import java.util.List;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
@@ -31,6 +32,7 @@ final class Router {
         } else if (!add(load, new Parcel.Source(place, position, queued, queued.createdMillis()), ALL_ENTRIES)) {
             // its entry was removed while it was queued
             count(load, Meters.Count.DROPPED);
+            load.recordDrop(place, DropReason.REFUSED);
         }
     }
 

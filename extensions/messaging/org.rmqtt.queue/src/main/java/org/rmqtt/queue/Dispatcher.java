@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.retry.FailurePolicy;
@@ -378,6 +379,7 @@ final class Dispatcher {
             blockedTimer.reset();
         }
         counters.add(QueueCounters.Name.DROPPED, job.lease.isWithdrawn() ? 0 : 1);
+        job.lease.recordDrop(DropReason.EXPIRED);
         complete(job);
     }
 

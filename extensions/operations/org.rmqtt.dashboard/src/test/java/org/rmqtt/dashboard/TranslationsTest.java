@@ -41,8 +41,20 @@ class TranslationsTest {
             Set.of("Kafka", "Pulsar", "ReductStore", "InfluxDB", "JetStream", "Content-Type", "Bearer ");
 
     /** Values that the API sends. */
-    private static final Set<String> ENUMERATED =
-            Set.of("connecting", "paused", "down", "standby", "expired", "refused", "session ended");
+    private static final Set<String> ENUMERATED = Set.of(
+            "connecting",
+            "paused",
+            "down",
+            "standby",
+            "expired",
+            "refused",
+            "session ended",
+            "session replaced",
+            "deleted",
+            "memory",
+            "tenant quota",
+            "delayed limit",
+            "storage failure");
 
     /** A string literal, or a comment or character literal, whose quotes do not begin one. */
     private static final Pattern JAVA_TOKEN = Pattern.compile(STRING + "|//.*|(?s:/\\*.*?\\*/)|'\\\\?.'");

@@ -45,6 +45,7 @@ import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.core.replication.ReplicaSet;
 import org.rmqtt.core.replication.ReplicaStore;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.Inboxes;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
@@ -527,7 +528,10 @@ public final class InboxMover implements StateObserver, Inboxes {
                     : null;
             if (lost != null && why == Removal.TERMINATED) {
                 lost.session().loop().execute(() -> lost.session()
-                        .end(ReasonCode.UNSPECIFIED_ERROR, "all replicas of the session are lost"));
+                        .end(
+                                ReasonCode.UNSPECIFIED_ERROR,
+                                "all replicas of the session are lost",
+                                DropCause.STORAGE_FAILURE));
             }
         }
         Session session = why == Removal.NODE_LEFT ? registry.get(client.clientId()) : null;

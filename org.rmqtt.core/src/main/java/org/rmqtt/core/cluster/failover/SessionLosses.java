@@ -5,6 +5,8 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateLog;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.session.DropCause;
+import org.rmqtt.core.session.DropHistory;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
@@ -19,14 +21,16 @@ public final class SessionLosses {
     private final Environment env;
     private final StateLog log;
     private final Counters counters;
+    private final DropHistory drops;
     private long recent;
     private long lastNanos;
 
     /** Sessions are ended through this log. */
-    public SessionLosses(Environment env, StateLog log, Counters counters) {
+    public SessionLosses(Environment env, StateLog log, Counters counters, DropHistory drops) {
         this.env = env;
         this.log = log;
         this.counters = counters;
+        this.drops = drops;
     }
 
     /** A session continues with the records of a storage that is damaged or outdated. */
@@ -35,13 +39,13 @@ public final class SessionLosses {
                 "Session {} may have lost messages: no intact replica is left, and it continues with the records of node {}",
                 clientId,
                 node);
-        count(Counter.SESSION_SALVAGED);
+        count(clientId, Counter.SESSION_SALVAGED);
     }
 
     /** A part of a session's backlog was only on nodes whose storage is gone. */
     void backlogLost(String clientId, int messages) {
         LOG.error("Session {} has lost {} queued messages: no node has their records any more", clientId, messages);
-        count(Counter.SESSION_SALVAGED);
+        count(clientId, Counter.SESSION_SALVAGED);
     }
 
     /** Ends a session of which no node has records, so that its client gets Session Present 0. A newer claim makes this fail. */
@@ -49,13 +53,15 @@ public final class SessionLosses {
         log.submit(new Command.Terminated(own, clientId, epoch, env.currentTimeMillis()), reply -> {
             if (reply instanceof CommandReply.Accepted) {
                 LOG.error("Session {} is lost: the storage of all its replicas is gone", clientId);
-                count(Counter.SESSION_LOST);
+                count(clientId, Counter.SESSION_LOST);
             }
             done.run();
         });
     }
 
-    private synchronized void count(Counter counter) {
+    private synchronized void count(String clientId, Counter counter) {
+        // the messages of a lost backlog are counted when their queue reaches them
+        drops.addUncounted(clientId, DropCause.STORAGE_FAILURE, env.currentTimeMillis());
         counters.add(counter);
         recent = recent() + 1;
         lastNanos = env.nanoTime();

@@ -38,6 +38,7 @@ public final class SimCluster {
     private boolean expectsDamage;
     private boolean expectsWrongClock;
     private boolean expectsLoss;
+    private boolean expectsUnreadable;
     private boolean expectsFullStorage;
 
     /**
@@ -107,6 +108,7 @@ public final class SimCluster {
                 || (expectsFullStorage && template.startsWith("The session storage is full"))
                 || expectsWrongClock && template.contains("ahead of the leader's")
                 || expectsLoss && template.startsWith("Session {}")
+                || (expectsUnreadable && template.startsWith("Lost {} queued messages"))
                 || level == Level.ERROR && isExpectedSalvage(text.get());
         boolean isDamage = template.contains("not trusted as a replica")
                 || level == Level.ERROR && DAMAGE.matcher(text.get()).find();
@@ -142,6 +144,11 @@ public final class SimCluster {
 
     void expectFullStorage() {
         expectsFullStorage = true;
+    }
+
+    /** From now on a node may report that it cannot read queued messages. */
+    public void expectUnreadableMessages() {
+        expectsUnreadable = true;
     }
 
     /** From now on a node may report that a session has lost all its replicas. */

@@ -332,7 +332,7 @@ public final class HttpApi implements ConfigurationListener {
         DropWatch drops = new DropWatch(
                 System.currentTimeMillis(),
                 runtime.counters(),
-                since -> NodeWatch.soon(runtime.drops(since, 2), List.of()));
+                since -> NodeWatch.soon(runtime.drops(since, DropWatch.CANDIDATES), List.of()));
         return () -> {
             List<Finding> found = new ArrayList<>(peers.look());
             found.addAll(node.look());

@@ -44,7 +44,7 @@ public record DeliveryEndpoints(
                 "GET",
                 "/sessions/drops",
                 "get_drops",
-                "Lists the sessions with the most dropped messages, or the drops of one session",
+                "Lists the clients with the most dropped messages, or the drops of one client, also after its session has ended",
                 List.of("clientid", "limit"),
                 request -> queries.gather(
                                 "drops", Json.of("clientid", request.text("clientid"), "limit", request.limit(ROWS)))
@@ -95,10 +95,16 @@ public record DeliveryEndpoints(
                 view.total(),
                 "reasons",
                 reasons,
+                "causes",
+                view.causes().stream().map(DeliveryEndpoints::show).toList(),
                 "last_topic",
                 view.lastTopic(),
                 "ts",
                 view.lastMillis());
+    }
+
+    private static JsonObject show(DropView.Cause cause) {
+        return Json.of("reason", cause.reason(), "count", cause.count(), "key", cause.key(), "ts", cause.lastMillis());
     }
 
     private CompletionStage<Reply> delayed(Request request) {

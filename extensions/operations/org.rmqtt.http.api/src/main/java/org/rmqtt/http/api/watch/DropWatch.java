@@ -11,6 +11,9 @@ import org.rmqtt.api.broker.DropView;
 
 /** Says how many messages this node has dropped in the last minute, why, and whose they were. One thread at a time. */
 public final class DropWatch {
+    /** How many clients to ask for. Those that have ended their own sessions are skipped. */
+    public static final int CANDIDATES = 100;
+
     private static final String DROPPED = "messages.dropped.";
     private static final long WINDOW_MILLIS = 60_000;
     private static final long STEP_MILLIS = 1000;
@@ -50,7 +53,10 @@ public final class DropWatch {
         String many = rate > 1
                 ? rate + " messages/s dropped"
                 : all + (all == 1 ? " message" : " messages") + " dropped in the last minute";
-        List<DropView> whose = losers.apply(first.millis);
+        List<DropView> whose = losers.apply(first.millis).stream()
+                .filter(view -> view.causes().stream()
+                        .anyMatch(cause -> !cause.isRequested() && cause.lastMillis() >= first.millis))
+                .toList();
         String client = whose.isEmpty() ? "" : whose.get(0).clientId();
         return Optional.of(new Finding(
                 "drops",

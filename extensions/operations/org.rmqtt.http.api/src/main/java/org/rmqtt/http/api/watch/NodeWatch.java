@@ -65,7 +65,7 @@ public record NodeWatch(
                     "",
                     "this node has left its cluster: its clients do not receive messages from other nodes"));
         }
-        found.addAll(copies(runtime.gauges()));
+        found.addAll(copies(runtime.gauges(), cluster == null ? Map.of() : cluster.figures()));
         plugins.plugins().stream()
                 .filter(plugin -> plugin.state() == PluginView.State.FAILED)
                 .forEach(plugin -> found.add(new Finding(
@@ -111,9 +111,11 @@ public record NodeWatch(
                                 + Json.time(end.toEpochMilli())));
     }
 
-    static List<Finding> copies(Map<String, Long> gauges) {
+    /** One replica is no problem where no more are intended, as in a cluster of one node. */
+    static List<Finding> copies(Map<String, Long> gauges, Map<String, Long> cluster) {
         List<Finding> found = new ArrayList<>();
-        if (gauges.getOrDefault("cluster.copies.one.seconds", 0L) >= ONE_COPY_SECONDS) {
+        if (gauges.getOrDefault("cluster.copies.one.seconds", 0L) >= ONE_COPY_SECONDS
+                && cluster.getOrDefault("sessions_under_replicated", 1L) > 0) {
             found.add(new Finding(
                     "copies", "one", "sessions with only one replica: " + gauges.get("cluster.copies.one")));
         }

@@ -54,10 +54,28 @@ class AlarmsTest {
         assertThat(new RecentRows(file).last(5000)).hasSize(1000).endsWith(Json.of("n", 3000));
     }
 
+    private static DropView dropped(String clientId, boolean isRequested) {
+        return new DropView(
+                clientId,
+                Map.of(),
+                DropReason.QUEUE_FULL,
+                "t",
+                0,
+                List.of(new DropView.Cause("any", 1, "", 0, isRequested)));
+    }
+
+    @Test
+    void aClusterOfOneNodeLacksNoReplica() {
+        assertThat(NodeWatch.copies(
+                        Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 60L),
+                        Map.of("sessions_under_replicated", 0L)))
+                .isEmpty();
+    }
+
     @Test
     void dropsAreToldForAMinute() {
-        DropWatch watch = new DropWatch(
-                0, Map.of(), since -> List.of(new DropView("slow", Map.of(), DropReason.QUEUE_FULL, "t", 0)));
+        DropWatch watch =
+                new DropWatch(0, Map.of(), since -> List.of(dropped("leaving", true), dropped("slow", false)));
         Map<String, Long> counters = Map.of(
                 "messages.dropped.queue.full", 20L, "messages.dropped.session.ended", 99L, "messages.dropped", 119L);
         assertThat(watch.look(5000, counters)).map(Finding::text).contains("4 messages/s dropped: queue full → slow");
@@ -87,9 +105,13 @@ class AlarmsTest {
                 .isEmpty();
         assertThat(NodeWatch.certificate("tls", Instant.EPOCH.plus(Duration.ofDays(13)), Instant.EPOCH))
                 .isPresent();
-        assertThat(NodeWatch.copies(Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 9L)))
+        assertThat(NodeWatch.copies(
+                        Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 9L),
+                        Map.of("sessions_under_replicated", 3L)))
                 .isEmpty();
-        assertThat(NodeWatch.copies(Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 10L)))
+        assertThat(NodeWatch.copies(
+                        Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 10L),
+                        Map.of("sessions_under_replicated", 3L)))
                 .extracting(Finding::text)
                 .containsExactly("sessions with only one replica: 3");
     }

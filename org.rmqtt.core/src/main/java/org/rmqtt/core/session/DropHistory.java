@@ -1,0 +1,102 @@
+package org.rmqtt.core.session;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.broker.DropView;
+
+/**
+ * The drops of sessions that have ended or left this node. When it is full, the cause that uses most memory loses its oldest record, so
+ * that frequent causes do not displace rare ones. Thread-safe.
+ */
+public final class DropHistory {
+    private static final long MAX_BYTES = 2 << 20;
+    private static final int RECORD_BYTES = 160;
+
+    private final Map<DropCause, Records> byCause = new EnumMap<>(DropCause.class);
+    private long bytes;
+
+    private static final class Records {
+        /** The oldest first. */
+        final Map<String, DropTally> byClient = new LinkedHashMap<>();
+
+        long bytes;
+    }
+
+    /** Records that a client may have lost messages whose number is unknown. */
+    public void addUncounted(String clientId, DropCause cause, long nowMillis) {
+        add(clientId, cause, new DropTally(0, null, nowMillis));
+    }
+
+    synchronized void add(String clientId, DropCause cause, DropTally more) {
+        Records records = byCause.computeIfAbsent(cause, any -> new Records());
+        DropTally before = remove(records, clientId);
+        DropTally sum = before == null ? more : before.plus(more);
+        records.byClient.put(clientId, sum);
+        charge(records, weight(clientId, sum));
+        while (bytes > MAX_BYTES) {
+            Records largest = Collections.max(byCause.values(), Comparator.comparingLong(each -> each.bytes));
+            remove(largest, largest.byClient.keySet().iterator().next());
+        }
+    }
+
+    private @Nullable DropTally remove(Records records, String clientId) {
+        DropTally removed = records.byClient.remove(clientId);
+        if (removed != null) {
+            charge(records, -weight(clientId, removed));
+        }
+        return removed;
+    }
+
+    private void charge(Records records, long change) {
+        records.bytes += change;
+        bytes += change;
+    }
+
+    private static long weight(String clientId, DropTally tally) {
+        String topic = tally.lastTopic();
+        return RECORD_BYTES + 2L * (clientId.length() + (topic == null ? 0 : topic.length()));
+    }
+
+    /** The drops of a client's earlier sessions, plus the given ones of its current session. */
+    Optional<DropView> view(String clientId, Map<DropCause, DropTally> current) {
+        Map<DropCause, DropTally> all = talliesOf(clientId);
+        current.forEach((cause, tally) -> all.merge(cause, tally, DropTally::plus));
+        return all.isEmpty() ? Optional.empty() : Optional.of(DropTally.view(clientId, all));
+    }
+
+    private synchronized Map<DropCause, DropTally> talliesOf(String clientId) {
+        Map<DropCause, DropTally> all = new EnumMap<>(DropCause.class);
+        byCause.forEach((cause, records) ->
+                Optional.ofNullable(records.byClient.get(clientId)).ifPresent(tally -> all.put(cause, tally)));
+        return all;
+    }
+
+    /** Of the clients with a drop since some time, those that have lost most. Not on a loop. */
+    List<DropView> largest(long sinceMillis, int limit) {
+        return clientsSince(sinceMillis).stream()
+                .distinct()
+                .flatMap(clientId -> view(clientId, Map.of()).stream())
+                .sorted(Comparator.comparingLong(DropView::total).reversed())
+                .limit(limit)
+                .toList();
+    }
+
+    private synchronized List<String> clientsSince(long millis) {
+        List<String> clients = new ArrayList<>();
+        for (Records records : byCause.values()) {
+            records.byClient.forEach((clientId, tally) -> {
+                if (tally.lastMillis() >= millis) {
+                    clients.add(clientId);
+                }
+            });
+        }
+        return clients;
+    }
+}
