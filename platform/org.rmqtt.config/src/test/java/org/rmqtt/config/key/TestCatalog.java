@@ -122,6 +122,8 @@ public final class TestCatalog {
 
         String message__expiry__interval() default "5m";
 
+        String session__expiry__interval() default "2h";
+
         int max__publishes__per__second() default 0;
 
         int max__connections__per__address() default 0;

@@ -105,6 +105,13 @@ class HelmIT {
     }
 
     @Test
+    void sessionsLastTwoWeeksUnlessTheConfigurationSaysOtherwise() throws Exception {
+        assertThat(run("helm template CHART")).contains("listener.tcp.external.session_expiry_interval = \"14d\"");
+        assertThat(run("helm template CHART --set config=listener.tcp.external.session_expiry_interval='1d'"))
+                .containsOnlyOnce("session_expiry_interval");
+    }
+
+    @Test
     void theWorkflowsPassActionlint() throws Exception {
         List<String> line = new ArrayList<>(List.of(command("actionlint").get(0)));
         try (Stream<Path> workflows = Files.list(BrokerProcess.root().resolve(".github/workflows"))) {

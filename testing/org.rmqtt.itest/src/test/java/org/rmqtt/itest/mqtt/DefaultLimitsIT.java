@@ -43,11 +43,11 @@ class DefaultLimitsIT {
                     .publish("t/alarm", "2", 1)
                     .publish("t/value", "d", 0)
                     .publish("t/alarm", "3", 1);
-            broker.awaitLine(line -> line.contains("Dropped a message for client device"));
+            broker.awaitLine(line -> line.contains("Dropped a message for client device: queue full"));
             try (Client device = Client.durable("device", broker.port())) {
                 assertThat(device.next(4)).containsExactly("t/alarm=1", "t/value=c", "t/alarm=2", "t/alarm=3");
             }
-            assertThat(broker.output()).containsOnlyOnce("Dropped a message for client");
+            assertThat(broker.output()).containsOnlyOnce("Dropped a message for client device: queue full");
         }
     }
 

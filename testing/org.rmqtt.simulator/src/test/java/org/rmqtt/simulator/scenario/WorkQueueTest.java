@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Publish;
@@ -647,5 +648,18 @@ class WorkQueueTest extends ClusterScenario {
         settle();
         publish("q/a", 1, 2);
         expect(new Worker(1, QUEUE, 16, text -> true).client, "m1");
+    }
+
+    @Test
+    void aMessageThatExpiresDuringItsLeaseLeavesADropRecord() {
+        start(1, properties("retry_delay", "3s"));
+        Worker worker = new Worker(1, QUEUE, 1, text -> false);
+        publisher.publish(new SimClient.Published("q/a", "late", QoS.AT_LEAST_ONCE, false, 0, 2));
+        worker.answer(worker.await(1), ReasonCode.UNSPECIFIED_ERROR);
+        cluster.scheduler().runFor(10_000);
+        assertThat(await(runtime(1).drops(0, 10))).singleElement().satisfies(view -> {
+            assertThat(view.clientId()).endsWith("jobs");
+            assertThat(view.counts()).isEqualTo(Map.of(DropReason.EXPIRED, 1L));
+        });
     }
 }
