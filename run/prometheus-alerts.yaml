@@ -179,3 +179,12 @@ groups:
         annotations:
           summary: "RMQTT node {{ $labels.node }} cannot persist sessions"
           runbook: docs/guides/troubleshooting.md#storage
+
+      - alert: RmqttUpdate
+        expr: rmqtt_alarms_active{kind="update"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "RMQTT node {{ $labels.node }} finalizes its update within an hour"
+          runbook: docs/guides/troubleshooting.md#update

@@ -31,6 +31,7 @@ import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.core.client.BusyCheck;
 import org.rmqtt.core.cluster.ReplicatedSettings;
 import org.rmqtt.core.loop.NettyLoops;
@@ -86,7 +87,8 @@ public final class BrokerComponent {
         @AttributeDefinition(
                 name = "Finalize an update after",
                 description = "An update is finalized when every member has run the new release for this long. Until"
-                        + " then it can be rolled back.")
+                        + " then it can be rolled back. Downtime does not count."
+                        + " A change restarts the count, and leaves at least an hour.")
         @Takes(value = Takes.Form.DURATION, from = "0s", to = "3650d")
         String finalize__after() default "24h";
 
@@ -221,6 +223,7 @@ public final class BrokerComponent {
         offer(context, AccessControl.class, broker.gate().access());
         offer(context, BrokerRuntime.class, runtime);
         offer(context, SettingsLog.class, new ReplicatedSettings(broker.cluster()));
+        offer(context, AlarmSource.class, broker.cluster().finalizer());
         offer(context, HooksHolder.class, broker::hooks);
         offer(context, EventsHolder.class, broker::events);
         offer(context, BrokerHolder.class, () -> broker);

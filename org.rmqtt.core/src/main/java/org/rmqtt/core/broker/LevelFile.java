@@ -13,14 +13,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.rmqtt.api.config.OwnerFile;
+import org.rmqtt.core.cluster.Countdown;
 import org.rmqtt.core.cluster.LevelStore;
 import org.rmqtt.state.BrokerState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code level} in the data directory, with the properties {@code level} and {@code since}. The launcher creates it when it finds that
- * another build has run there, so a directory without it is a new installation.
+ * The file {@code level} in the data directory, with the level and the {@link Countdown}. The launcher writes it without a countdown when it
+ * finds that another build has run there, so a directory without it is a new installation.
  */
 final class LevelFile implements LevelStore {
     private static final Logger LOG = LoggerFactory.getLogger(LevelFile.class);
@@ -28,6 +29,9 @@ final class LevelFile implements LevelStore {
     private final Path file;
     private final Executor writer;
     private volatile int level = BrokerState.LEVEL;
+    private volatile Countdown countdown = Countdown.NOT_STARTED;
+
+    /** When this build first started. Only earlier releases use it, and they cannot read the file without it. */
     private volatile long sinceMillis;
 
     /** Reads the file, or creates it in the background. {@code writer} has one thread. */
@@ -59,6 +63,11 @@ final class LevelFile implements LevelStore {
                 BrokerState.ROLLBACK_LEVEL,
                 Integer.parseInt(properties.getProperty("level", "").strip()));
         sinceMillis = Long.parseLong(properties.getProperty("since", "").strip());
+        if (properties.containsKey("delay")) {
+            countdown = new Countdown(
+                    Long.parseUnsignedLong(properties.getProperty("delay", "").strip()),
+                    Long.parseUnsignedLong(properties.getProperty("left", "").strip()));
+        }
     }
 
     @Override
@@ -67,22 +76,31 @@ final class LevelFile implements LevelStore {
     }
 
     @Override
-    public long sinceMillis() {
-        return sinceMillis;
+    public Countdown countdown() {
+        return countdown;
     }
 
     @Override
     public CompletionStage<Void> persist(int newLevel) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        OwnerFile.write(
-                                file, ("level=" + newLevel + "\nsince=" + sinceMillis + "\n").getBytes(US_ASCII));
-                        level = newLevel;
-                    } catch (IOException e) {
-                        throw new UncheckedIOException("failed to write " + file + ": " + e.getMessage(), e);
-                    }
-                },
-                writer);
+        return CompletableFuture.runAsync(() -> write(newLevel, countdown), writer);
+    }
+
+    @Override
+    public CompletionStage<Void> persist(Countdown newCountdown) {
+        return CompletableFuture.runAsync(() -> write(level, newCountdown), writer);
+    }
+
+    private void write(int newLevel, Countdown newCountdown) {
+        String text = "level=" + newLevel + "\nsince=" + sinceMillis + "\n";
+        if (!newCountdown.equals(Countdown.NOT_STARTED)) {
+            text += "delay=" + newCountdown.delayMillis() + "\nleft=" + newCountdown.leftMillis() + "\n";
+        }
+        try {
+            OwnerFile.write(file, text.getBytes(US_ASCII));
+        } catch (IOException e) {
+            throw new UncheckedIOException("failed to write " + file + ": " + e.getMessage(), e);
+        }
+        level = newLevel;
+        countdown = newCountdown;
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.rmqtt.api.broker.UpdateView;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.state.BrokerState;
@@ -27,15 +28,26 @@ import org.slf4j.LoggerFactory;
  * without one writes it to its {@link LevelStore}.
  *
  * <ol>
- *   <li>Each node persists when its build first started, and says in its heartbeats how much of {@code node.finalize_after} is left.
+ *   <li>Each node persists a {@link Countdown}, and reports it in its heartbeats. It runs while all members are up and support the level. It
+ *       counts ticks, so that neither a changed clock nor a suspended machine advances it.
+ *   <li>An alarm announces the last hour.
  *   <li>The leader finalizes when every member is up, supports the level and has no time left. An operator skips only the wait.
  * </ol>
  *
  * Nothing of this is in the shared state, which the previous release must still read. Thread-safe.
  */
-public final class Finalizer {
+public final class Finalizer implements AlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(Finalizer.class);
-    private static final long CHECK_SECONDS = 5;
+    private static final long TICK_MILLIS = 1000;
+
+    /** A restart repeats about this much of the countdown. */
+    private static final long PERSIST_MILLIS = 10_000;
+
+    private static final Condition NOTICE = new Condition(
+            "update",
+            "finalization",
+            "The update will be finalized within an hour, and cannot be rolled back afterwards."
+                    + " To postpone that, raise node.finalize_after; see rmqttd cluster status");
 
     /** An older report may be from the node's previous build. */
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -48,6 +60,12 @@ public final class Finalizer {
     private final Supplier<Optional<LogStatus>> log;
     private final Map<Long, Report> reports = new ConcurrentHashMap<>();
     private final AtomicBoolean isBusy = new AtomicBoolean();
+    private final AtomicBoolean isTicking = new AtomicBoolean();
+    private volatile boolean isAnnounced;
+
+    /** Written under the lock of this object. */
+    private volatile Countdown countdown = Countdown.NOT_STARTED;
+
     private volatile LevelStore store = LevelStore.NONE;
     private volatile Duration delay = Duration.ZERO;
 
@@ -69,17 +87,34 @@ public final class Finalizer {
     }
 
     /** Sets how long this node runs a new build before it agrees to finalize. */
-    public void setDelay(Duration newDelay) {
+    public synchronized void setDelay(Duration newDelay) {
         delay = newDelay;
+        if (!countdown.equals(Countdown.NOT_STARTED) && countdown.delayMillis() != delay.toMillis()) {
+            continueFrom(countdown);
+        }
     }
 
-    /** Called once, before the node joins a cluster. */
-    public void start(LevelStore newStore) {
+    /** Called once, after {@link #setDelay} and before the node joins a cluster. */
+    public synchronized void start(LevelStore newStore) {
         store = newStore;
+        continueFrom(store.countdown());
+        tickLater();
+    }
+
+    private synchronized void continueFrom(Countdown before) {
+        countdown = before.withDelay(delay.toMillis());
         if (store.level() < BrokerState.LEVEL) {
-            LOG.info("The update is not finalized, so this node can be rolled back; see rmqttd cluster status");
-            checkLater();
+            LOG.info(
+                    "The update can be rolled back until it is finalized, after {} more seconds of uptime at the"
+                            + " earliest (node.finalize_after); see rmqttd cluster status",
+                    countdown.leftMillis() / 1000);
+            persistCountdown();
         }
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        return isAnnounced && store.level() < BrokerState.LEVEL ? List.of(NOTICE) : List.of();
     }
 
     /** The highest level for a cluster that this node founds. */
@@ -87,21 +122,51 @@ public final class Finalizer {
         return Math.min(store.level(), BrokerState.LEVEL);
     }
 
-    private void checkLater() {
-        var unused = thread.schedule(this::checkStandalone, CHECK_SECONDS, TimeUnit.SECONDS);
+    private void tickLater() {
+        if (store.level() < BrokerState.LEVEL && isTicking.compareAndSet(false, true)) {
+            var unused = thread.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
-    private void checkStandalone() {
-        if (isStandalone() && view().finalizesInMillis() == 0) {
+    private void tick() {
+        isTicking.set(false);
+        tickLater();
+        UpdateView view = view();
+        long left = view.finalizesInMillis();
+        boolean isRunning = left >= 0 && view.level() >= BrokerState.ROLLBACK_LEVEL;
+        announce(isRunning && left <= Countdown.NOTICE_MILLIS);
+        if (left == 0 && isStandalone()) {
             inBackground(this::raise);
+        } else if (isRunning) {
+            countDown();
         }
-        if (store.level() < BrokerState.LEVEL) {
-            checkLater();
+        persistCountdown();
+    }
+
+    private void announce(boolean isDue) {
+        if (isDue && !isAnnounced) {
+            LOG.warn(NOTICE.text());
+        }
+        isAnnounced = isDue;
+    }
+
+    private synchronized void countDown() {
+        countdown = countdown.minus(TICK_MILLIS, isAnnounced);
+    }
+
+    private void persistCountdown() {
+        Countdown now = countdown;
+        Countdown stored = store.countdown();
+        if (stored.delayMillis() != now.delayMillis()
+                || Math.abs(stored.leftMillis() - now.leftMillis()) >= PERSIST_MILLIS) {
+            inBackground(() -> store.persist(now));
         }
     }
 
     /** With each heartbeat of a member. */
     void checkMember(LogStatus status) {
+        // a new node learns only from its cluster that an update is not finalized
+        tickLater();
         int level = replica.level();
         int toStore = Math.max(level, BrokerState.ROLLBACK_LEVEL);
         if (store.level() != toStore) {
@@ -117,7 +182,7 @@ public final class Finalizer {
             var unused = action.get().whenComplete((done, failure) -> {
                 isBusy.set(false);
                 if (failure != null) {
-                    LOG.debug("Failed to change the data level; retrying", failure);
+                    LOG.debug("Failed to persist the data level or its countdown; retrying", failure);
                 }
             });
         }
@@ -125,7 +190,7 @@ public final class Finalizer {
 
     void describe(HeartbeatProto.Builder heartbeat) {
         if (replica.level() < BrokerState.LEVEL) {
-            heartbeat.setFinalizeInMillis(ownMillisLeft());
+            heartbeat.setFinalizeInMillis(countdown.leftMillis());
         }
     }
 
@@ -133,11 +198,6 @@ public final class Finalizer {
         if (heartbeat.hasFinalizeInMillis()) {
             reports.put(fromNode, new Report(heartbeat.getFinalizeInMillis(), env.nanoTime()));
         }
-    }
-
-    private long ownMillisLeft() {
-        long elapsed = Math.max(0, env.currentTimeMillis() - store.sinceMillis());
-        return Math.max(0, delay.toMillis() - elapsed);
     }
 
     private boolean isStandalone() {
@@ -153,7 +213,7 @@ public final class Finalizer {
         if (level >= BrokerState.LEVEL) {
             return view(level, -1, "");
         } else if (isStandalone()) {
-            return view(level, ownMillisLeft(), "");
+            return view(level, countdown.leftMillis(), "");
         }
         List<LogStatus.Member> members = log.get().map(LogStatus::members).orElse(List.of());
         if (!isMember || members.isEmpty()) {
@@ -163,7 +223,7 @@ public final class Finalizer {
         if (!obstacle.isEmpty()) {
             return view(level, -1, obstacle);
         }
-        // an update from a release before the previous one cannot be rolled back anyway
+        // an update from a release without rollback support cannot be rolled back anyway
         return view(level, level < BrokerState.ROLLBACK_LEVEL ? 0 : millisLeft(members), "");
     }
 
@@ -188,7 +248,7 @@ public final class Finalizer {
 
     /** A member that has not reported counts as one that has just been updated. */
     private long millisLeft(List<LogStatus.Member> members) {
-        long left = ownMillisLeft();
+        long left = countdown.leftMillis();
         for (LogStatus.Member member : members) {
             Report report = reports.get(member.nodeId());
             if (member.nodeId() != ownNode) {

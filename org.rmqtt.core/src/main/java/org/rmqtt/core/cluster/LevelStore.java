@@ -14,8 +14,13 @@ public interface LevelStore {
         }
 
         @Override
-        public long sinceMillis() {
-            return 0;
+        public Countdown countdown() {
+            return Countdown.NOT_STARTED;
+        }
+
+        @Override
+        public CompletionStage<Void> persist(Countdown countdown) {
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override
@@ -27,8 +32,11 @@ public interface LevelStore {
     /** The level that was persisted last. */
     int level();
 
-    /** When the current build first started on this data, by the wall clock. */
-    long sinceMillis();
+    /** The countdown that the current build has persisted last. */
+    Countdown countdown();
+
+    /** Completes when the countdown is durable. It does not block. */
+    CompletionStage<Void> persist(Countdown countdown);
 
     /** Completes when the level is durable. It does not block. */
     CompletionStage<Void> persist(int level);

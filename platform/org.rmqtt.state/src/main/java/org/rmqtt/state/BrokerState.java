@@ -52,7 +52,7 @@ public final class BrokerState {
      */
     public static final int LEVEL = 7;
 
-    /** The highest level of the previous release. An update stays there until it is finalized, so that it can be rolled back. */
+    /** The lowest level at which an update stays until it is finalized, so that it can be rolled back. */
     public static final int ROLLBACK_LEVEL = 6;
 
     /** The first level with {@link Zones}, and at which sessions are rebalanced. */

@@ -3,8 +3,8 @@ package org.rmqtt.state;
 import java.util.List;
 
 /**
- * Every stored and wire format, with the level from which a node may write it. An update stays at {@link BrokerState#ROLLBACK_LEVEL} until it
- * is finalized, so the previous release must read everything up to that level.
+ * Every stored and wire format, with the level from which a node may write it. An update stays at its level until it is finalized, so
+ * each release from {@link BrokerState#ROLLBACK_LEVEL} on must read everything up to its own level.
  *
  * <p>{@code DataFormatsIT} fails when a definition no longer matches its fingerprint. If the previous release reads the new form, or safely
  * ignores it, replace the fingerprint. Otherwise add a row with a higher level, and write that form only from that level on.
@@ -39,7 +39,7 @@ public enum DataFormat {
             "JoinHeartbeat",
             "DiskReports",
             "Witnesses"),
-    OPERATOR_QUERIES(BrokerState.FIRST_LEVEL, "bd7ba22f", "NodeQueries", "shell/AllNodes", "DriftWatch"),
+    OPERATOR_QUERIES(BrokerState.FIRST_LEVEL, "5a6ec3d8", "NodeQueries", "shell/AllNodes", "DriftWatch"),
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "3e48f80f", "broadcast.proto"),
     CONSOLE_PASSWORD(BrokerState.FIRST_LEVEL, "3ef2267a", "ConsolePassword"),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL, "e7904171", "HistoryFile"),
@@ -62,7 +62,7 @@ public enum DataFormat {
     WORK_QUEUES(BrokerState.BACKFILLS, "663e0a8a", "queue/Frame", "queue/Envelope"),
     RECEIPTS(BrokerState.BACKFILLS, "f3a5778c", "storage/Receipts"),
     FILES_THAT_EARLIER_RELEASES_IGNORE(
-            BrokerState.BACKFILLS, "58488f09", "DeploymentStore", "LevelFile", "BundleStore"),
+            BrokerState.BACKFILLS, "8b7aad87", "DeploymentStore", "LevelFile", "BundleStore"),
     SEGMENT_INDEXES(BrokerState.BACKFILLS, "1d36cd2e", "IndexFile", "IndexWriter", "RecordSummary"),
     SHARED_BACKLOGS(
             BrokerState.BACKFILLS_SHARED, "86836669", "KeptCheckpointProto.shared_up_to", "BackfillProto.release"),

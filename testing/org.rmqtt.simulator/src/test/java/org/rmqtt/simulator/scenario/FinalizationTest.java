@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.broker.UpdateView;
+import org.rmqtt.core.cluster.Countdown;
+import org.rmqtt.core.cluster.Finalizer;
 import org.rmqtt.core.cluster.LevelStore;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
@@ -23,7 +27,7 @@ class FinalizationTest extends ClusterScenario {
 
     private static final class Store implements LevelStore {
         int level = BrokerState.ROLLBACK_LEVEL;
-        long sinceMillis;
+        Countdown countdown = Countdown.NOT_STARTED;
 
         @Override
         public int level() {
@@ -31,8 +35,14 @@ class FinalizationTest extends ClusterScenario {
         }
 
         @Override
-        public long sinceMillis() {
-            return sinceMillis;
+        public Countdown countdown() {
+            return countdown;
+        }
+
+        @Override
+        public CompletionStage<Void> persist(Countdown newCountdown) {
+            countdown = newCountdown;
+            return CompletableFuture.completedFuture(null);
         }
 
         @Override
@@ -49,7 +59,6 @@ class FinalizationTest extends ClusterScenario {
             stores.add(store);
             node.useLevelStore(store, DELAY);
             node.start();
-            store.sinceMillis = node.process().currentTimeMillis();
         }
         cluster.start();
         settle();
@@ -64,15 +73,22 @@ class FinalizationTest extends ClusterScenario {
         update(3);
         long follower = cluster.log().leader() % 3 + 1;
         cluster.scheduler().runFor(30_000);
-        stores.get((int) follower - 1).sinceMillis += 30_000;
         SimNode leader = cluster.node(cluster.log().leader());
+        cluster.node(follower).kill();
+        stores.get((int) follower - 1).countdown = Countdown.NOT_STARTED;
+        cluster.node(follower).start();
+        settle();
         leader.kill();
         leader.start();
-        cluster.scheduler().runFor(50_000);
-        assertThat(status(leader.id()).finalizesInMillis()).isBetween(1L, 11_000L);
+        until(
+                "the older member has no time left",
+                () -> stores.get((int) leader.id() - 1).countdown.leftMillis() == 0);
+        cluster.scheduler().runFor(5000);
+        long left = status(leader.id()).finalizesInMillis();
+        assertThat(left).isBetween(1L, 40_000L);
         assertThat(cluster.log().state().level()).isEqualTo(BrokerState.ROLLBACK_LEVEL);
 
-        cluster.scheduler().runFor(15_000);
+        cluster.scheduler().runFor(left + 5000);
 
         assertThat(cluster.log().state().level()).isEqualTo(BrokerState.LEVEL);
         assertThat(stores).allMatch(store -> store.level == BrokerState.LEVEL);
@@ -103,14 +119,71 @@ class FinalizationTest extends ClusterScenario {
         until("all zones are known", () -> cluster.log().state().zones().size() == 3);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theTimeWhileAMemberIsDownDoesNotCount(int nodes) {
+        update(nodes);
+        cluster.scheduler().runFor(20_000);
+        terminate(1);
+        cluster.scheduler().runFor(2 * DELAY.toMillis());
+        cluster.node(1).start();
+        settle();
+
+        assertThat(status(1).finalizesInMillis()).isBetween(10_000L, 50_000L);
+        assertThat(stores).allMatch(store -> store.countdown.leftMillis() > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void anEditLeavesAnHourWithAnAlarm(int nodes) {
+        update(nodes);
+        finalizer(1).setDelay(Duration.ofDays(7));
+        cluster.scheduler().runFor(2 * DELAY.toMillis());
+        assertThat(finalizer(nodes).conditions()).isEmpty();
+
+        cluster.nodes().forEach(node -> finalizer(node.id()).setDelay(Duration.ZERO));
+        cluster.scheduler().runFor(10_000);
+
+        assertThat(Duration.ofMillis(status(nodes).finalizesInMillis())).hasMinutes(59);
+        assertThat(finalizer(nodes).conditions()).hasSize(1);
+    }
+
+    @Test
+    void anEditOfAStoppedNodeLeavesAnHourToo() {
+        update(1);
+        terminate(1);
+        cluster.node(1).useLevelStore(stores.get(0), Duration.ZERO);
+        cluster.node(1).start();
+        cluster.scheduler().runFor(10_000);
+
+        assertThat(Duration.ofMillis(status(1).finalizesInMillis())).hasMinutes(59);
+    }
+
+    @Test
+    void noMemberUsesUpItsLastHourUnannounced() {
+        update(3);
+        finalizer(3).setDelay(Duration.ofDays(7));
+        cluster.scheduler().runFor(2 * DELAY.toMillis());
+
+        assertThat(stores).allMatch(store -> store.countdown.leftMillis() > 0);
+    }
+
+    private Finalizer finalizer(long node) {
+        return cluster.node(node).broker().cluster().finalizer();
+    }
+
     @Test
     void aSingleNodeFinalizesByItself() {
         update(1);
         cluster.scheduler().runFor(DELAY.toMillis() - 10_000);
         assertThat(status(1).isFinalized()).isFalse();
+        assertThat(finalizer(1).conditions()).hasSize(1);
+        // as after a change of another key
+        finalizer(1).setDelay(DELAY);
 
         cluster.scheduler().runFor(20_000);
 
         assertThat(stores.get(0).level).isEqualTo(BrokerState.LEVEL);
+        assertThat(finalizer(1).conditions()).isEmpty();
     }
 }
