@@ -34,7 +34,14 @@ class ReleaseDataIT {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"2960e751, standalone", "2960e751, raft", "737d8a9f, standalone", "737d8a9f, raft"})
+    @CsvSource({
+        "2960e751, standalone",
+        "2960e751, raft",
+        "737d8a9f, standalone",
+        "737d8a9f, raft",
+        "4673d78a, standalone",
+        "4673d78a, raft"
+    })
     void everythingThatAReleaseHasStoredIsRecovered(String release, String mode) throws Exception {
         DataFolderIT.unpack(release + "-" + mode, directory.resolve("data"));
         try (Peer remote = Peer.of(5, CommonBroker.unique("remote")).connect(CommonBroker.port())) {

@@ -3,13 +3,10 @@ package org.rmqtt.itest.arch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,9 +41,6 @@ class DataFormatsIT {
             "FolderLock",
             "raft/disk/Disk",
             "VerifiedCopy");
-
-    private static final Pattern SECTION = Pattern.compile("#+ (\\S+\\.toml).*");
-    private static final Pattern KEY = Pattern.compile("`([^`]+)`");
 
     private static List<String> changed(FormatSources sources) {
         return Stream.of(DataFormat.values())
@@ -95,30 +89,32 @@ class DataFormatsIT {
     }
 
     @Test
-    void theNewKeysAreThoseThatThePreviousReleaseLacks() throws IOException {
-        List<String> added = documentedKeys(SourceTree.root().resolve("docs/reference/configuration-reference.md"));
-        added.removeAll(Files.readAllLines(SourceTree.root().resolve("cnf/baseline/737d8a9f.keys")));
+    void theNewKeysAreThoseThatThePreviousReleaseLacks() throws Exception {
+        Set<String> added = ReleaseKeys.current().keySet();
+        added.removeAll(previousKeys().keySet());
+        Map<String, String> listed = newKeys();
+        listed.values().removeIf(values -> !values.isEmpty());
 
-        assertThat(Files.readAllLines(SourceTree.module("org.rmqtt.config")
-                        .resolve("src/main/resources/org/rmqtt/config/sync/new-keys.txt")))
-                // neither the reference nor the baseline lists the keys of bridges
-                .filteredOn(line -> !line.startsWith("#") && !line.contains(" bridges.<n>."))
-                .containsExactlyInAnyOrderElementsOf(added);
+        assertThat(listed.keySet()).containsExactlyInAnyOrderElementsOf(added);
     }
 
-    /** Each key after the name of its file. */
-    private static List<String> documentedKeys(Path reference) throws IOException {
-        List<String> keys = new ArrayList<>();
-        String file = "";
-        for (String line : Files.readAllLines(reference)) {
-            Matcher section = SECTION.matcher(line);
-            file = section.matches() ? section.group(1) : file;
-            if (line.startsWith("| `")) {
-                for (Matcher key = KEY.matcher(line.substring(0, line.indexOf('|', 1))); key.find(); ) {
-                    keys.add(file + " " + key.group(1));
-                }
-            }
-        }
-        return keys;
+    @Test
+    void aKeyWithOtherAllowedValuesIsListed() throws Exception {
+        Map<String, String> unchanged = previousKeys();
+        unchanged.keySet().removeAll(newKeys().keySet());
+        Map<String, String> current = ReleaseKeys.current();
+
+        assertThat(unchanged.keySet().stream().filter(key -> !unchanged.get(key).equals(current.get(key))))
+                .as("add FILE KEY = REGEX to new-keys.txt; if no value is new, update the line in cnf/baseline")
+                .isEmpty();
+    }
+
+    private static Map<String, String> previousKeys() throws IOException {
+        return ReleaseKeys.read(SourceTree.root().resolve("cnf/baseline/4673d78a.keys"));
+    }
+
+    private static Map<String, String> newKeys() throws IOException {
+        return ReleaseKeys.read(
+                SourceTree.module("org.rmqtt.config").resolve("src/main/resources/org/rmqtt/config/sync/new-keys.txt"));
     }
 }
