@@ -182,7 +182,7 @@ record CommandLineOptions(
                 .addOption(OptionSpec.builder("--rollback")
                         .type(boolean.class)
                         .arity("0")
-                        .description("Also warns of each key that the previous release does not have.")
+                        .description("Also warns of each key or value that an earlier release does not accept.")
                         .build());
         addStart(check);
         spec.addSubcommand("check", check);

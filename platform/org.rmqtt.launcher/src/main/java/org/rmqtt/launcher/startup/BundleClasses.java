@@ -16,7 +16,7 @@ public final class BundleClasses extends ClassLoader {
     private static final String SUFFIX = ".class";
 
     private final Map<String, byte[]> classes = new HashMap<>();
-    private final Map<String, byte[]> texts = new HashMap<>();
+    private final Map<String, byte[]> resources = new HashMap<>();
 
     /** Loads the classes of the bundles whose file names begin with one of these. */
     public BundleClasses(List<String> bundles) throws IOException {
@@ -43,8 +43,8 @@ public final class BundleClasses extends ClassLoader {
                     classes.putIfAbsent(type, jar.readAllBytes());
                 } else if (name.endsWith(".jar")) {
                     read(new ByteArrayInputStream(jar.readAllBytes()));
-                } else if (name.endsWith(".toml") || name.endsWith(".md")) {
-                    texts.putIfAbsent(name, jar.readAllBytes());
+                } else if (!entry.isDirectory() && !name.startsWith("META-INF/")) {
+                    resources.putIfAbsent(name, jar.readAllBytes());
                 }
             }
         }
@@ -52,7 +52,9 @@ public final class BundleClasses extends ClassLoader {
 
     @Override
     public InputStream getResourceAsStream(String name) {
-        return texts.containsKey(name) ? new ByteArrayInputStream(texts.get(name)) : super.getResourceAsStream(name);
+        return resources.containsKey(name)
+                ? new ByteArrayInputStream(resources.get(name))
+                : super.getResourceAsStream(name);
     }
 
     /** The bundles come first, because the launcher has copies of some of their classes, without the libraries that those use. */
