@@ -16,13 +16,14 @@ export function zones(report) {
 }
 
 export function update({ finalized, finalizes_at, obstacle, new_keys }) {
-  if (finalized) return false;
   const keys = new_keys.map((row) => [nodeName(row.node_id), row.plugin, row.key, row.location || row.source]);
+  const toRemove = keys.length > 0 && [note("Remove these keys before a rollback:"), table(["Node", "Plug-in", "Key", "Source"], keys)];
+  if (finalized) return toRemove && [heading("Roll back"), toRemove];
   const finalize = () => call("PUT", "/cluster/update/finalize");
   return [
     heading("The last update can still be rolled back"),
     obstacle ? warning(fromServer(obstacle)) : note("It is finalized automatically at {0}.", time(finalizes_at)),
-    keys.length > 0 && [note("Remove these keys before a rollback:"), table(["Node", "Plug-in", "Key", "Source"], keys)],
+    toRemove,
     !obstacle && may("administer") && actions(risky("Finalize", t("Finalize the update? No node can return to the previous release afterwards."), finalize)),
   ];
 }

@@ -9,7 +9,7 @@ package org.rmqtt.api.broker;
  * @param obstacle why it cannot be finalized now; otherwise empty
  */
 public record UpdateView(int level, int releaseLevel, long finalizesInMillis, String obstacle) {
-    /** Whether the previous release can no longer run on this data. */
+    /** Whether the data is at the level of this release, so that only releases of that level can run on it. */
     public boolean isFinalized() {
         return level >= releaseLevel;
     }

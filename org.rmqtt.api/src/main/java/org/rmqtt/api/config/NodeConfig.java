@@ -28,7 +28,7 @@ public interface NodeConfig {
     /** All keys of {@code rmqtt.toml} and of the configured plug-ins, sorted by plug-in and key. */
     List<Setting> settings();
 
-    /** Those of the {@link #settings} that are set, and whose keys the previous release does not have. Remove them before a rollback. */
+    /** Those of the {@link #settings} with a key or value that an earlier release of the current data level lacks. Remove them before a rollback. */
     default List<Setting> newSettings() {
         return List.of();
     }

@@ -37,6 +37,9 @@ public final class AllNodes {
     /** The request for the settings that the previous release does not have. */
     static final String NEW_KEYS = "new-keys";
 
+    /** The same, under a name that the previous release does not answer, because it would list what its own predecessor lacks. */
+    static final String KEYS_SINCE_RELEASE = "keys-since-4673d78a";
+
     private static final String SUBJECT = "rmqtt-shell";
     private static final long PATIENCE_SECONDS = 5;
 
@@ -114,7 +117,7 @@ public final class AllNodes {
                 case "stats" -> figures(runtime.gauges());
                 case "metrics" -> figures(runtime.counters());
                 case "health" -> health();
-                case NEW_KEYS -> newKeys();
+                case NEW_KEYS, KEYS_SINCE_RELEASE -> newKeys();
                 case "level" -> level(with);
                 default -> failed("node " + runtime.nodeId() + " does not support the command " + what);
             };

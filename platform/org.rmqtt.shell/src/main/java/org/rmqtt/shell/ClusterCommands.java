@@ -57,15 +57,17 @@ public final class ClusterCommands {
         UpdateView view = Commands.await(runtime.update());
         TextTable table = new TextTable("what", "value", "node");
         table.row("level", view.level(), null);
-        table.row("update", view.isFinalized() ? "finalized" : "not finalized; it can be rolled back", null);
         if (view.isFinalized()) {
-            return table;
+            table.row("update", "finalized; it can be rolled back only within level " + view.level(), null);
+        } else {
+            table.row("update", "not finalized; it can be rolled back", null);
+            Instant due = Instant.now().plusMillis(view.finalizesInMillis()).truncatedTo(ChronoUnit.SECONDS);
+            table.row("finalization", view.obstacle().isEmpty() ? "at " + due : "waits: " + view.obstacle(), null);
         }
-        Instant due = Instant.now().plusMillis(view.finalizesInMillis()).truncatedTo(ChronoUnit.SECONDS);
-        table.row("finalization", view.obstacle().isEmpty() ? "at " + due : "waits: " + view.obstacle(), null);
-        TextTable keys = nodes.ask(session, AllNodes.NEW_KEYS, "");
-        // a node of the previous release does not know the request, and has no such keys
-        keys.troubles().removeIf(trouble -> trouble.endsWith(AllNodes.NEW_KEYS));
+        String request = view.isFinalized() ? AllNodes.KEYS_SINCE_RELEASE : AllNodes.NEW_KEYS;
+        TextTable keys = nodes.ask(session, request, "");
+        // a node that is rolled back already does not know the request
+        keys.troubles().removeIf(trouble -> trouble.endsWith(request));
         table.add(keys);
         return table;
     }

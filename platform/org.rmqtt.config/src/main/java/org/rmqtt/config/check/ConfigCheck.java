@@ -90,7 +90,7 @@ public final class ConfigCheck {
             check.problems.add(new Problem(Problem.Severity.ERROR, e.getMessage()));
         }
         if (check.loaded != null && List.of(arguments).contains(ROLLBACK)) {
-            check.warnOfNewKeys();
+            check.warnOfNewKeys(Path.of(arguments[1]));
         }
         int exitCode = check.sumUp();
         // with an error, values are missing from what was loaded
@@ -102,14 +102,17 @@ public final class ConfigCheck {
         return exitCode;
     }
 
-    private void warnOfNewKeys() {
-        for (NodeConfig.Setting setting : NewKeys.in(loaded, catalog)) {
+    private void warnOfNewKeys(Path dataDir) {
+        for (NewKeys.Found found : NewKeys.in(loaded, catalog, dataDir)) {
+            NodeConfig.Setting setting = found.setting();
             NodeConfig.Value value = setting.value();
             problems.add(new Problem(
                     Problem.Severity.WARNING,
                     (value.location().isEmpty() ? value.source() : value.location())
-                            + ": the previous release does not have " + (setting.plugin() + " " + setting.key()).strip()
-                            + "; remove it before a rollback"));
+                            + ": " + found.release()
+                            + (found.isValue() ? " does not accept this value of " : " does not have ")
+                            + (setting.plugin() + " " + setting.key()).strip()
+                            + (found.isValue() ? "; change" : "; remove") + " it before a rollback"));
         }
     }
 

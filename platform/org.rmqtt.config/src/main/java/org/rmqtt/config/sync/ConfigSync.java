@@ -400,7 +400,9 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     @Override
     public List<Setting> newSettings() {
-        return NewKeys.in(store.loaded(), catalog);
+        return NewKeys.in(store.loaded(), catalog, data).stream()
+                .map(NewKeys.Found::setting)
+                .toList();
     }
 
     @Override

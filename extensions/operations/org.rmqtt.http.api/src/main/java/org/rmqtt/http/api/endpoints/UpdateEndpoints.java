@@ -20,9 +20,14 @@ import org.rmqtt.http.api.node.NodeQueries;
 public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeConfig config, Executor executor) {
     private static final String QUERY = "config.new";
 
+    /** The same, under a name that the previous release does not answer, because it would list what its own predecessor lacks. */
+    private static final String SINCE_RELEASE = "config.since.4673d78a";
+
     /** Adds the endpoints, and answers the queries of other nodes. */
     public void addTo(List<Endpoint> all) {
-        queries.offer(QUERY, with -> CompletableFuture.supplyAsync(this::newKeys, executor));
+        for (String query : List.of(QUERY, SINCE_RELEASE)) {
+            queries.offer(query, with -> CompletableFuture.supplyAsync(this::newKeys, executor));
+        }
         all.add(new Endpoint(
                 "GET",
                 "/cluster/update",
@@ -50,15 +55,16 @@ public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeCo
                 "finalizes_at",
                 view.finalizesInMillis() < 0 ? null : System.currentTimeMillis() + view.finalizesInMillis());
         json.addProperty("obstacle", view.obstacle());
-        if (view.isFinalized()) {
-            json.add("new_keys", Json.array(List.of()));
-            json.add("errors", Json.array(List.of()));
-            return CompletableFuture.completedFuture(Reply.json(json));
-        }
+        String query = view.isFinalized() ? SINCE_RELEASE : QUERY;
         // earlier releases answer an unknown query with a readable error only if it names a plug-in
-        return queries.gather(QUERY, Json.of("plugin", ApiSettings.PLUGIN)).thenApply(nodes -> {
+        return queries.gather(query, Json.of("plugin", ApiSettings.PLUGIN)).thenApply(nodes -> {
             json.add("new_keys", Json.array(nodes.rows("items").toList()));
-            json.add("errors", nodes.errors());
+            // a node that is rolled back already does not know the query
+            json.add(
+                    "errors",
+                    Json.array(nodes.errors().asList().stream()
+                            .filter(error -> !error.toString().contains(query))
+                            .toList()));
             return Reply.json(json);
         });
     }

@@ -1,0 +1,72 @@
+package org.rmqtt.itest.arch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.load.Loader;
+import org.rmqtt.config.load.Overrides;
+import org.rmqtt.config.load.Sources;
+import org.rmqtt.config.sync.NewKeys;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.support.toml.TomlFile;
+
+/** The settings that must go before a rollback, with the keys of the shipped plug-ins. */
+class NewKeysIT {
+    private static final PluginCatalog PLUGINS = PluginCatalog.inFolder(
+            BrokerProcess.jar().resolveSibling("export/rmqtt").toString(), null);
+
+    @TempDir
+    Path data;
+
+    private List<NewKeys.Found> find(int level, String file, String toml, Map<String, String> environment)
+            throws IOException {
+        Files.writeString(data.resolve("level"), "level=" + level + "\n");
+        boolean isMain = file.equals("rmqtt");
+        String main = "listener.tcp.a.addr = '127.0.0.1:1'\n"
+                + (isMain ? toml : "plugins.default_startups = ['" + file + "']");
+        Sources sources = new Sources(
+                List.of(TomlFile.parse("rmqtt.toml", main)),
+                isMain ? Map.of() : Map.of(file, List.of(TomlFile.parse(file + ".toml", toml))),
+                environment,
+                Map.of(),
+                Overrides.NONE);
+        return NewKeys.in(Loader.load(sources, PLUGINS), PLUGINS, data);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rmqtt, listener.tcp.a.tls_coalesce_packets = false, 1, 1",
+        "rmqtt, listener.defaults.tls_coalesce_packets = true, 1, 1",
+        "rmqtt, listener.defaults.max_inflight = 5, 1, 0",
+        "rmqtt, listener.tcp.a.max_inflight = 5, 0, 0",
+        "rmqtt, node.zone = 'a', 1, 0",
+        "rmqtt, plugins.default_startups = ['rmqtt-delayed'], 1, 0",
+        "rmqtt-web-hook, urls = ['file://log/alarms.log'], 1, 0",
+        "rmqtt-web-hook, http_urls = ['file://localhost/alarms.log'], 1, 0",
+        "rmqtt-web-hook, urls = ['file:///log/alarms.log'], 0, 0",
+        "rmqtt-bridge-egress-mqtt, bridges = [{notifications = true}], 1, 1"
+    })
+    void aSettingIsFoundAtTheLevelsWhoseReleasesLackIt(String file, String toml, int atLevel6, int atLevel7)
+            throws IOException {
+        assertThat(find(6, file, toml, Map.of())).hasSize(atLevel6);
+        assertThat(find(7, file, toml, Map.of())).hasSize(atLevel7);
+    }
+
+    @Test
+    void anOverriddenValueIsFoundInItsSource() throws IOException {
+        Map<String, String> environment = Map.of("RMQTT_PLUGIN_RMQTT_WEB_HOOK_URLS", "file:///alarms.log");
+
+        assertThat(find(6, "rmqtt-web-hook", "urls = ['file://alarms.log']", environment))
+                .map(found -> found.setting().value().location())
+                .containsExactly("rmqtt-web-hook.toml:1");
+    }
+}
