@@ -113,8 +113,8 @@ final class Node {
         process = containers.runImage(host, name, environment, command);
     }
 
-    /** Runs a shell command as {@code docker exec} does, and requires exit code 0. */
-    void exec(String command) throws Exception {
+    /** Runs a shell command as {@code docker exec} does, requires exit code 0, and returns the output. */
+    String exec(String command) throws Exception {
         Path output = directory.resolve("exec.log");
         Process shell = containers.runImage(
                 host,
@@ -129,6 +129,7 @@ final class Node {
         assertThat(shell.exitValue())
                 .as("%s on %s: %s", command, name, Files.readString(output))
                 .isZero();
+        return Files.readString(output);
     }
 
     void signal(String signal) throws Exception {

@@ -3,13 +3,23 @@ package org.rmqtt.itest.rehearsal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
-/** Rolling updates to this build, their rollback, and their finalization. */
+/** Rolling updates to this build, their rollback, and their finalization, by the commands of the upgrade guide. */
 final class ReleaseSteps {
+    private static final String CONFIG = "/opt/rmqtt/config/rmqtt.toml";
+    private static final String NEW_KEY = "listener.tcp.external.tls_coalesce_packets";
+    private static final String TO_REMOVE = "before a rollback";
+    private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```(\\w+)\n(.*?)```");
+
     private ReleaseSteps() {}
 
     static Path previousRelease() {
@@ -17,25 +27,37 @@ final class ReleaseSteps {
     }
 
     static void upgrade(Stage stage) throws Exception {
+        Path level = stage.site().nodes.get(0).path(Node.DATA + "/level");
+        boolean wasFinalized = Files.exists(level) && !Files.readAllLines(level).contains("level=6");
         for (Node node : stage.site().nodes) {
-            install(stage, node, BrokerProcess.root());
+            deployJar(node);
+        }
+        for (Node node : stage.site().nodes) {
+            install(stage, node, BrokerProcess.root(), commands("Upgrade and roll back", "sh"));
+            node.exec("rm -r before-update");
             Model.eventually("nodes of the previous release answer, or say why not", () -> assertThat(
                             node.call("GET", "/throttled", null).object().getAsJsonArray("errors"))
                     .allMatch(error -> error.toString().contains("unsupported request")));
         }
-        Model.eventually("the update waits for its finalization", () -> {
+        Model.eventually("the update has not changed the level", () -> {
             JsonObject update = update(stage.anyNode());
-            assertThat(update.get("finalized").getAsBoolean()).isFalse();
-            assertThat(update.get("finalizes_at").isJsonNull()).isFalse();
+            assertThat(update.get("finalized").getAsBoolean()).isEqualTo(wasFinalized);
+            assertThat(update.get("finalizes_at").isJsonNull()).isEqualTo(wasFinalized);
         });
     }
 
     static void downgrade(Stage stage) throws Exception {
+        Node last = stage.site().nodes.get(stage.site().nodes.size() - 1);
+        boolean wasFinalized = update(last).get("finalized").getAsBoolean();
+        // a pod's configuration returns with its chart
+        if (stage.site().deployment != Deployment.HELM) {
+            addAndRemoveNewKeys(stage.site().nodes, last);
+        }
         for (Node node : stage.site().nodes) {
-            node.exec("rmqttd cluster status | grep 'it can be rolled back'");
-            install(stage, node, previousRelease());
-            Node last = stage.site().nodes.get(stage.site().nodes.size() - 1);
-            if (last.isUpToDate()) {
+            assertThat(status(node)).contains("it can be rolled back").doesNotContain("node.finalize_after");
+            assertThat(update(node).get("new_keys").toString()).doesNotContain("node.finalize_after");
+            install(stage, node, previousRelease(), commands("Roll back", "sh"));
+            if (last.isUpToDate() && !wasFinalized) {
                 assertThat(last.api()
                                 .call("PUT", "/cluster/update/finalize", null)
                                 .text())
@@ -44,19 +66,106 @@ final class ReleaseSteps {
         }
     }
 
-    /** The log of the previous release is put aside, because its errors are no violation. */
-    private static void install(Stage stage, Node node, Path tree) throws Exception {
-        String suffix = node.isUpToDate() ? "-updated.log" : ".log";
-        Path aside = node.log().resolveSibling((node.isUpToDate() ? "" : "previous-") + node.name + suffix);
-        NodeSteps.restart(stage, node, () -> {
-            Files.move(node.log(), aside, StandardCopyOption.REPLACE_EXISTING);
-            stage.site().containers.install(node.name, tree);
+    /** Step 1 of the guide. Only a release of level 6 lacks {@code node.finalize_after}. */
+    private static void addAndRemoveNewKeys(List<Node> nodes, Node asked) throws Exception {
+        for (Node node : nodes) {
+            node.edit("rmqtt", Map.of(NEW_KEY, "true", "node.finalize_after", "'7d'"));
+        }
+        Model.eventually(
+                "each node reports the new key", () -> assertThat(update(asked).getAsJsonArray("new_keys"))
+                        .filteredOn(key -> key.toString().contains(NEW_KEY))
+                        .hasSameSizeAs(nodes));
+        assertThat(check(asked, "rmqttd check --rollback")).contains("does not have " + NEW_KEY);
+        for (MatchResult row : Pattern.compile(TO_REMOVE + " +(\\S+) .* (\\d+)")
+                .matcher(status(asked))
+                .results()
+                .toList()) {
+            for (Node node : nodes) {
+                if (node.id() == Long.parseLong(row.group(2))) {
+                    node.exec("sed -i '/^" + row.group(1) + " = /d' " + CONFIG);
+                }
+            }
+        }
+        Model.eventually("no new key is left", () -> assertThat(update(asked).getAsJsonArray("new_keys"))
+                .isEmpty());
+    }
+
+    private static String status(Node node) throws Exception {
+        return node.exec(String.join("; ", commands("Roll back", "console")));
+    }
+
+    /** Warnings give exit code 1. */
+    private static String check(Node node, String command) throws Exception {
+        return node.exec(command + " || [ $? = 1 ]");
+    }
+
+    /** The commands in the {@code sh} or {@code console} blocks of a section. */
+    private static List<String> commands(String heading, String language) throws IOException {
+        String guide = Files.readString(BrokerProcess.root().resolve("docs/guides/upgrade.md"));
+        String section = guide.split("# " + heading + "\n", 2)[1].split("\n#", 2)[0];
+        String prompt = language.equals("console") ? "$ " : "";
+        List<String> commands = CODE_BLOCK
+                .matcher(section)
+                .results()
+                .filter(block -> block.group(1).equals(language))
+                .flatMap(block -> block.group(2).lines())
+                .filter(line -> line.startsWith(prompt))
+                .map(line -> line.substring(prompt.length()))
+                .toList();
+        assertThat(commands).as("the commands under " + heading).isNotEmpty();
+        return commands;
+    }
+
+    /** Stands in for systemd and apt, and runs the other commands as they are. */
+    private static void install(Stage stage, Node node, Path tree, List<String> commands) throws Exception {
+        stage.bystander().during(node, () -> {
+            for (String command : commands) {
+                if (command.equals("sudo systemctl stop rmqtt")) {
+                    node.stop();
+                } else if (command.startsWith("sudo apt install ")) {
+                    putLogAside(node);
+                    stage.site().containers.install(node.name, tree);
+                } else if (command.equals("sudo systemctl start rmqtt")) {
+                    stage.site().start(node);
+                } else if (command.startsWith("rmqttd check ")) {
+                    assertThat(check(node, command)).contains("errors: 0").doesNotContain(TO_REMOVE);
+                } else {
+                    assertThat(command).as("a command of the guide").startsWith("rmqttd ");
+                    node.exec(command);
+                }
+            }
+            Site.awaitReplicated(node);
         });
+        assertThat(node.isUpToDate()).isEqualTo(tree.equals(BrokerProcess.root()));
+        awaitJar(node);
         stage.fleet().checkDelivery();
     }
 
+    /** The errors of the previous release are no violation. */
+    private static void putLogAside(Node node) throws IOException {
+        String name = node.isUpToDate() ? node.name + "-updated.log" : "previous-" + node.name + ".log";
+        Files.move(node.log(), node.log().resolveSibling(name), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** A plug-in on the PUBLISH path, as the previous release has built it. */
+    private static void deployJar(Node node) throws Exception {
+        Path ownVolume = node.path("/var/lib/rmqtt/plugins");
+        Path jar = (Files.isDirectory(ownVolume) ? ownVolume : node.path("/opt/rmqtt/plugins")).resolve("template.jar");
+        if (Files.notExists(jar)) {
+            Files.copy(previousRelease().resolve("run/target/sdk/example-plugin.jar"), jar);
+        }
+        awaitJar(node);
+    }
+
+    private static void awaitJar(Node node) {
+        Model.eventually("the deployed jar runs on " + node.name, () -> assertThat(
+                        node.call("GET", "/plugins/" + node.id() + "/rmqtt-plugin-template", null)
+                                .text())
+                .contains("\"state\":\"ACTIVE\""));
+    }
+
     static void finalizeUpdate(Stage stage) throws Exception {
-        stage.anyNode().exec("rmqttd cluster finalize");
+        stage.anyNode().exec(String.join("; ", commands("Finalize", "sh")));
         for (Node node : stage.site().nodes) {
             Model.eventually(node.name + " has finalized the update", () -> assertThat(
                             update(node).get("finalized").getAsBoolean())
