@@ -1,6 +1,7 @@
 package org.rmqtt.api.broker;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -29,6 +30,15 @@ public interface PluginMonitor {
 
     /** One entry for each bundle that has registered a hook, by name. */
     List<Faults> faults();
+
+    /**
+     * Describes the last {@link LinkageError} that a hook of a bundle has thrown in its first 100 calls, which means that the jar is defective.
+     *
+     * @param sinceMillis since the epoch; an earlier error is ignored
+     */
+    default Optional<String> linkageError(String bundle, long sinceMillis) {
+        return Optional.empty();
+    }
 
     /** The loops that are stuck now. */
     List<StuckLoop> stuckLoops();

@@ -1,5 +1,6 @@
 package org.rmqtt.core.plugin;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.broker.PluginMonitor;
@@ -27,6 +28,8 @@ final class BundleFaults {
     private String lastError = "";
     private long lastErrorMillis;
     private long loggedNanos;
+    private Optional<String> linkageError = Optional.empty();
+    private long linkageErrorMillis;
 
     BundleFaults(Environment env, Counters counters, String bundle, int id) {
         this.env = env;
@@ -43,13 +46,29 @@ final class BundleFaults {
         return id;
     }
 
-    void onError(String hook, Throwable failure) {
+    void onError(String hook, Throwable failure, boolean isAmongFirstCalls) {
         Throwable cause = failure.getClass() == CompletionException.class && failure.getCause() != null
                 ? failure.getCause()
                 : failure;
+        if (isAmongFirstCalls && cause instanceof LinkageError) {
+            onLinkageError(hook, cause);
+        }
         if (count(hook + ": " + cause.getClass().getName())) {
             log(hook, cause);
         }
+    }
+
+    /** The JVM's message for these two kinds only names a class or a member. Any other message may contain a secret. */
+    private synchronized void onLinkageError(String hook, Throwable error) {
+        boolean namesCode = error.getClass().getClassLoader() == null
+                && (error instanceof NoClassDefFoundError || error instanceof IncompatibleClassChangeError);
+        linkageError = Optional.of("its " + hook + " threw "
+                + (namesCode ? error.toString() : error.getClass().getName()));
+        linkageErrorMillis = env.currentTimeMillis();
+    }
+
+    synchronized Optional<String> linkageError(long sinceMillis) {
+        return linkageErrorMillis >= sinceMillis ? linkageError : Optional.empty();
     }
 
     private void log(String hook, Throwable failure) {

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -23,11 +24,15 @@ public final class Guarded<T> {
     private final String hook;
     private final T service;
 
-    Guarded(HookMonitor monitor, BundleFaults faults, String hook, T service) {
+    /** Counts the first calls of a registered service down, until it is negative; null for another object. */
+    private final @Nullable AtomicInteger firstCalls;
+
+    Guarded(HookMonitor monitor, BundleFaults faults, String hook, T service, @Nullable AtomicInteger firstCalls) {
         this.monitor = monitor;
         this.faults = faults;
         this.hook = hook;
         this.service = service;
+        this.firstCalls = firstCalls;
     }
 
     /** The symbolic name of the bundle. */
@@ -37,7 +42,7 @@ public final class Guarded<T> {
 
     /** Guards an object that this one has returned. */
     public <U> Guarded<U> with(U other) {
-        return new Guarded<>(monitor, faults, hook, other);
+        return new Guarded<>(monitor, faults, hook, other, firstCalls);
     }
 
     /** Returns the result, or the fallback if the call throws or returns null. */
@@ -62,19 +67,26 @@ public final class Guarded<T> {
     }
 
     private <R> @Nullable R invoke(Function<? super T, ? extends @Nullable R> call, boolean allowsNull) {
+        if (firstCalls != null && firstCalls.get() >= 0) {
+            firstCalls.decrementAndGet();
+        }
         CallMarker marker = monitor.marker();
         long outer = marker == null ? CallMarker.NONE : marker.enter(faults.id());
         try {
             R result = call.apply(service);
             return allowsNull ? result : Objects.requireNonNull(result, "the hook returned null");
         } catch (Throwable failure) {
-            faults.onError(hook, failure);
+            onError(failure);
             return null;
         } finally {
             if (marker != null) {
                 marker.leave(outer);
             }
         }
+    }
+
+    private void onError(Throwable failure) {
+        faults.onError(hook, failure, firstCalls != null && firstCalls.get() >= 0);
     }
 
     /** The deadline, on the monotonic clock, of an asynchronous call that starts now. */
@@ -107,7 +119,7 @@ public final class Guarded<T> {
                 return;
             }
             if (failure != null && !PendingResult.wasDropped(stage)) {
-                faults.onError(hook, failure);
+                onError(failure);
             }
             result.complete(failure == null ? checked(value, check, fallback) : fallback);
         }));

@@ -4,11 +4,14 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.PluginMonitor;
+import org.rmqtt.api.broker.PluginMonitor.StuckLoop;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counters;
 
@@ -16,6 +19,9 @@ import org.rmqtt.core.metrics.Counters;
 public final class HookMonitor implements PluginMonitor {
     /** Further bundles share one entry. */
     private static final int MAX_BUNDLES = 1000;
+
+    /** A LinkageError after so many calls is on a rare path. It fails no plug-in, or a client could provoke a rollback at any time. */
+    private static final int FIRST_CALLS = 100;
 
     private static final String OTHER_BUNDLES = "(other)";
 
@@ -54,12 +60,12 @@ public final class HookMonitor implements PluginMonitor {
 
     /** Guards a service that a bundle has registered. */
     public <T> Guarded<T> guard(String bundle, Class<T> type, T service) {
-        return new Guarded<>(this, faultsOf(bundle), type.getSimpleName(), service);
+        return new Guarded<>(this, faultsOf(bundle), type.getSimpleName(), service, new AtomicInteger(FIRST_CALLS));
     }
 
     /** Guards an object of the bundle that has its class; {@code hook} describes it in the log. */
     public <T> Guarded<T> guard(String hook, T callback) {
-        return new Guarded<>(this, faultsOf(bundleOfClass.apply(callback.getClass())), hook, callback);
+        return new Guarded<>(this, faultsOf(bundleOfClass.apply(callback.getClass())), hook, callback, null);
     }
 
     private BundleFaults faultsOf(String bundle) {
@@ -111,6 +117,11 @@ public final class HookMonitor implements PluginMonitor {
                 .map(BundleFaults::view)
                 .sorted(Comparator.comparing(Faults::bundle))
                 .toList();
+    }
+
+    @Override
+    public Optional<String> linkageError(String bundle, long sinceMillis) {
+        return Optional.ofNullable(byName.get(bundle)).flatMap(faults -> faults.linkageError(sinceMillis));
     }
 
     @Override

@@ -17,6 +17,7 @@ final class FrameworkProperties {
         properties.put(
                 "org.osgi.framework.storage", directories.frameworkCache().toString());
         properties.put("org.osgi.framework.storage.clean", "onFirstInit");
+        properties.put("org.osgi.framework.startlevel.beginning", Integer.toString(Installation.AFTERWARDS_LEVEL));
         properties.put("org.osgi.framework.system.packages.extra", extraPackages());
         // the launcher has the whole data folder locked
         properties.put("felix.cache.locking", "false");

@@ -29,6 +29,9 @@ final class Installation {
     /** The start level of what comes afterwards; the others have the first one. */
     static final int AFTERWARDS_LEVEL = 2;
 
+    /** Never reached: those bundles wait here. Raising the framework's level instead would wait for the activator of every plug-in. */
+    private static final int PARKED_LEVEL = 3;
+
     /** What others start when somebody uses it: the shell org.rmqtt.shell, the health checks org.rmqtt.http.api. */
     private static final List<String> ON_DEMAND =
             List.of("org.apache.felix.gogo.", "org.apache.felix.healthcheck.core");
@@ -61,6 +64,7 @@ final class Installation {
     private final boolean hotDeployment;
     private final List<Path> rest = new ArrayList<>();
     private final List<Bundle> begun = new ArrayList<>();
+    private final List<Bundle> parked = new ArrayList<>();
     private volatile SeenClasses classes;
     private FirstClasses loading;
     private boolean known;
@@ -98,6 +102,11 @@ final class Installation {
             rest.clear();
             start(install(now));
         }
+    }
+
+    /** Has the framework start the web console and the shell on its own thread. */
+    synchronized void startAfterwards() {
+        parked.forEach(bundle -> bundle.adapt(BundleStartLevel.class).setStartLevel(AFTERWARDS_LEVEL));
     }
 
     /** Writes down what clients need, if that is not known. */
@@ -178,7 +187,8 @@ final class Installation {
             return;
         }
         if (isOneOf(AFTERWARDS, bundle)) {
-            bundle.adapt(BundleStartLevel.class).setStartLevel(AFTERWARDS_LEVEL);
+            bundle.adapt(BundleStartLevel.class).setStartLevel(PARKED_LEVEL);
+            parked.add(bundle);
         } else if (isOneOf(OURS, bundle) && !isOneOf(FOR_PLUGINS, bundle) && begins(headers)) {
             begun.add(bundle);
         }

@@ -18,7 +18,6 @@ import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
-import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.rmqtt.launcher.startup.Preloader;
 import org.rmqtt.support.file.OwnerOnly;
 import org.slf4j.Logger;
@@ -120,7 +119,7 @@ final class Server implements AutoCloseable {
             started.await(STARTED_MILLIS, TimeUnit.MILLISECONDS);
             if (!stopping.get() && framework.getState() == Bundle.ACTIVE) {
                 installRest();
-                framework.adapt(FrameworkStartLevel.class).setStartLevel(Installation.AFTERWARDS_LEVEL);
+                installation.startAfterwards();
                 installation.learn();
             }
             FrameworkEvent event;

@@ -36,10 +36,6 @@ final class DeployedFile {
     @Nullable
     Failure rejection;
 
-    /** Why it does not run although it stays installed, if the list of plug-ins cannot tell. */
-    @Nullable
-    Failure hang;
-
     /** Null for an invalid file that belongs to no bundle. */
     @Nullable
     Slot slot;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,11 +21,15 @@ import org.osgi.framework.BundleEvent;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.BundleListener;
 import org.osgi.framework.Constants;
-import org.osgi.framework.SynchronousBundleListener;
+import org.osgi.framework.FrameworkEvent;
+import org.osgi.framework.hooks.resolver.ResolverHookFactory;
 import org.rmqtt.api.broker.PluginView;
-import org.rmqtt.runtime.deploy.Trial.Origin;
+import org.rmqtt.runtime.deploy.Update.Origin;
+import org.rmqtt.runtime.plugin.Bundles;
 import org.rmqtt.runtime.plugin.Deployments;
+import org.rmqtt.runtime.plugin.Lifecycle;
 import org.rmqtt.runtime.plugin.UpdateStatus;
+import org.rmqtt.runtime.plugin.WiringIsolation;
 import org.rmqtt.support.jar.BundleFile;
 import org.rmqtt.support.jar.BundleUpdater;
 import org.rmqtt.support.jar.DeploymentStore;
@@ -32,12 +37,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs all updates on one thread: those of the plug-in directory, the shell and the web console. Thread-safe. */
-final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
+public final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
     private static final Logger LOG = LoggerFactory.getLogger(Deployer.class);
 
-    private static final long POLL_MILLIS = 500;
     private static final long STOP_SECONDS = 5;
-    private static final String TRANSPORT = "org.rmqtt.transport";
 
     /** The framework property with the --plugins-dir directory. Plug-ins may know it by this name. */
     private static final String DIRECTORY = "felix.fileinstall.dir";
@@ -57,18 +60,23 @@ final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
         return made;
     });
 
+    /** Completes when the bundles of the directory no longer wait for the boot. */
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+    private volatile boolean isStartRequested;
     private volatile boolean isBusy;
 
     private interface Task {
-        void run() throws BundleException, InterruptedException;
+        void run() throws InterruptedException;
     }
 
-    Deployer(BundleContext context) {
+    /** Does nothing before {@link #start}. */
+    public Deployer(BundleContext context, Lifecycle lifecycle) {
         this.context = context;
         cache = new JarCache(context.getDataFile("jars").toPath());
         stuck = new StuckBundles(context);
-        installer = new Installer(context, stuck, this::restartSuccessor);
-        updater = new Updater(context, installer, cache);
+        installer = new Installer(context, lifecycle.calls(), stuck, this::restartSuccessor);
+        updater = new Updater(context, lifecycle, installer, cache);
         manual = new ManualUpdates(updater);
         String path = context.getProperty(DIRECTORY);
         directory = path == null
@@ -82,24 +90,46 @@ final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
     }
 
     /** Installs the jars of the directory on the calling thread, and then watches for changes. */
-    void start() {
-        if (directory != null && frameworkState() == Bundle.STARTING) {
-            installer.deferStarts();
-            context.addBundleListener((SynchronousBundleListener) this::startBeforeListeners);
-        }
+    public void start(Duration pollInterval) {
+        context.registerService(ResolverHookFactory.class, new WiringIsolation(new Deployments(context)), null);
+        installer.deferStarts(this::isDeferred);
         run(() -> poll(Origin.STARTUP));
+        if (installer.hasPendingStarts()) {
+            context.addFrameworkListener(event -> {
+                if (event.getType() == FrameworkEvent.STARTED) {
+                    submit(this::check);
+                }
+            });
+        } else {
+            started.complete(null);
+        }
         context.addBundleListener(this);
+        context.registerService(new String[] {BundleUpdater.class.getName(), UpdateStatus.class.getName()}, this, null);
+        long millis = pollInterval.toMillis();
         var unused = thread.scheduleWithFixedDelay(
-                () -> run(() -> poll(Origin.DIRECTORY)), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+                () -> run(() -> poll(Origin.DIRECTORY)), millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** At startup, deployed bundles start after the core and the session storage, and before any client can connect. */
-    private void startBeforeListeners(BundleEvent event) {
-        if (event.getType() == BundleEvent.STARTING
-                && TRANSPORT.equals(event.getBundle().getSymbolicName())
-                && frameworkState() == Bundle.STARTING) {
-            CompletableFuture.runAsync(() -> run(installer::startDeferred), thread)
-                    .join();
+    /**
+     * The framework's own start locks each bundle in turn, so it would wait for an activator. Deployed bundles also wait for the session
+     * storage. A replaced shipped bundle does not, because the boot may need it.
+     */
+    private boolean isDeferred(Bundle bundle) {
+        return frameworkState() != Bundle.ACTIVE || (!isStartRequested && new Deployments(context).has(bundle));
+    }
+
+    @Override
+    public CompletableFuture<Void> startDeployed() {
+        isStartRequested = true;
+        submit(this::check);
+        return started;
+    }
+
+    private void check() throws InterruptedException {
+        boolean startsAll = isStartRequested && frameworkState() == Bundle.ACTIVE;
+        updater.check();
+        if (startsAll) {
+            started.complete(null);
         }
     }
 
@@ -107,7 +137,9 @@ final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
         return context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).getState();
     }
 
-    void stop() throws InterruptedException {
+    /** Leaves the bundles as they are. */
+    public void stop() throws InterruptedException {
+        started.cancel(false);
         context.removeBundleListener(this);
         thread.shutdownNow();
         if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
@@ -116,10 +148,7 @@ final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
     }
 
     private void poll(Origin origin) throws InterruptedException {
-        if (frameworkState() == Bundle.ACTIVE) {
-            installer.startDeferred();
-        }
-        updater.checkTrials();
+        check();
         if (directory != null) {
             directory.poll(origin);
         }
@@ -149,7 +178,7 @@ final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
             Thread.currentThread().interrupt();
         } catch (IllegalStateException | IllegalArgumentException e) {
             LOG.debug("A bundle changed while it was inspected", e);
-        } catch (BundleException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LOG.warn("Failed to update a bundle", e);
         } finally {
             isBusy = false;
@@ -168,8 +197,6 @@ final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
                     manual.adopt(bundle, isNew);
                 }
             });
-        } else if (event.getType() == BundleEvent.STARTED) {
-            submit(() -> updater.started(bundle));
         }
     }
 
@@ -207,7 +234,7 @@ final class Deployer implements BundleUpdater, UpdateStatus, BundleListener {
         try {
             own.retain(Set.of());
             BundleFile jar = own.download(url != null ? url : location(bundle));
-            FrameworkCalls.retrying(() -> {
+            Bundles.retrying(() -> {
                 try (InputStream in = Files.newInputStream(jar.file())) {
                     bundle.update(in);
                 }

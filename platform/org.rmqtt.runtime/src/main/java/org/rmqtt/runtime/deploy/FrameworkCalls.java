@@ -5,52 +5,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.TimeUnit;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
-import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.BundleCapability;
 import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.framework.wiring.FrameworkWiring;
+import org.rmqtt.runtime.plugin.Bundles;
 import org.rmqtt.runtime.plugin.Deployments;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The operations and queries of the framework that an update needs. Any thread. */
 record FrameworkCalls(BundleContext context) {
-    private static final int LOCK_ATTEMPTS = 100;
-    private static final long LOCK_PAUSE_NANOS = 100_000_000;
+    private static final Logger LOG = LoggerFactory.getLogger(FrameworkCalls.class);
 
-    /** A lifecycle operation. */
-    interface Operation<E extends Exception> {
-        void run() throws BundleException, E;
-    }
-
-    /** Felix aborts an operation to avoid a deadlock if another thread resolves the bundle meanwhile. */
-    static <E extends Exception> void retrying(Operation<E> operation) throws BundleException, E {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                operation.run();
-                return;
-            } catch (BundleException e) {
-                if (attempt == LOCK_ATTEMPTS || !String.valueOf(e.getMessage()).contains("global lock")) {
-                    throw e;
-                }
-                LockSupport.parkNanos(LOCK_PAUSE_NANOS);
-            }
-        }
-    }
-
-    static boolean isFragment(Bundle bundle) {
-        return bundle.getHeaders("").get(Constants.FRAGMENT_HOST) != null;
-    }
-
-    static boolean isMarkedAsStarted(Bundle bundle) {
-        return bundle.getState() != Bundle.UNINSTALLED
-                && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted();
-    }
+    private static final long REFRESH_SECONDS = 30;
 
     private FrameworkWiring wiring() {
         return context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).adapt(FrameworkWiring.class);
@@ -66,30 +39,41 @@ record FrameworkCalls(BundleContext context) {
         bundles.forEach(bundle -> wiring().resolveBundles(List.of(bundle)));
     }
 
-    /** Rewires the bundles that use an old revision of these, or can now use a new one. Returns when they have restarted. */
-    void refresh(Set<Bundle> changed) throws InterruptedException {
+    /** The bundles that must be refreshed, so that their users get the new revisions of these. */
+    Set<Bundle> staleAfter(Set<Bundle> changed) {
+        Deployments deployments = new Deployments(context);
         Set<Bundle> stale = new HashSet<>(wiring().getRemovalPendingBundles());
         stale.retainAll(changed);
         for (Bundle bundle : changed) {
             BundleRevision revision = bundle.adapt(BundleRevision.class);
             if (revision != null) {
                 revision.getDeclaredRequirements(BundleRevision.HOST_NAMESPACE).stream()
-                        .flatMap(host -> wiring().findProviders(host).stream())
+                        .flatMap(host -> Bundles.hosts(context, host).stream())
                         .map(host -> host.getRevision().getBundle())
-                        .filter(host -> host.getState() != Bundle.INSTALLED)
+                        .filter(host ->
+                                host.getState() != Bundle.INSTALLED && deployments.has(host) == deployments.has(bundle))
                         .forEach(stale::add);
-                new Deployments(context)
-                        .bundles().stream()
-                                .filter(other -> couldImport(other, revision))
-                                .forEach(stale::add);
+                deployments.bundles().stream()
+                        .filter(other -> couldImport(other, revision))
+                        .forEach(stale::add);
             }
         }
         // the refresh would wait for this thread
         stale.removeIf(bundle -> closure(bundle).contains(context.getBundle()));
+        return stale;
+    }
+
+    /** The closure must be stopped. Felix would stop and start it under its global lock, where one hang blocks all bundles. */
+    void refresh(Set<Bundle> stale) throws InterruptedException {
         if (!stale.isEmpty()) {
             CountDownLatch done = new CountDownLatch(1);
             wiring().refreshBundles(stale, event -> done.countDown());
-            done.await();
+            if (!done.await(REFRESH_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "Refresh of bundles {} timed out after {} s; it continues in the background",
+                        stale,
+                        REFRESH_SECONDS);
+            }
         }
     }
 

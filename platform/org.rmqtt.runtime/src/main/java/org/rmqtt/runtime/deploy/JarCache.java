@@ -81,6 +81,10 @@ record JarCache(Path directory) {
         }
     }
 
+    boolean contains(BundleFile jar) {
+        return jar.file().startsWith(directory);
+    }
+
     private Path newFile() throws IOException {
         return Files.createTempFile(Files.createDirectories(directory), "bundle", ".jar");
     }

@@ -2,7 +2,6 @@ package org.rmqtt.runtime.deploy;
 
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.Constants;
 import org.rmqtt.support.jar.BundleFile;
 
 /** A bundle with the jars that its rollback needs. Confined to the deployer's thread. */
@@ -25,16 +24,19 @@ final class ManagedBundle {
     @Nullable
     BundleFile good;
 
-    /** The last start of that revision from here. */
+    /** Null unless the revision has yet to become ready. */
     @Nullable
-    Activation activation;
+    Update update;
 
-    /** Whether someone else has updated the bundle, and the framework has not reported a complete start since. */
-    boolean awaitsStartEvent;
-
-    /** Null unless the revision has yet to prove that it works. */
+    /** Null unless the good jar has replaced another one in this process. */
     @Nullable
-    Trial trial;
+    Predecessor predecessor;
+
+    /** How often in a row the revision could not be copied. */
+    int failedSnapshots;
+
+    /** The jar to return to if the hooks of an accepted update fail to link, which shows only when a client calls them. */
+    record Predecessor(BundleFile jar, Update replacedBy) {}
 
     ManagedBundle(String location) {
         this.location = location;
@@ -44,16 +46,6 @@ final class ManagedBundle {
     @Nullable
     Bundle installed() {
         return bundle == null || bundle.getState() == Bundle.UNINSTALLED ? null : bundle;
-    }
-
-    /** Whether a thread is in the activator, or activates the components. */
-    boolean isActivating() {
-        if (activation != null && activation.isRunning()) {
-            return true;
-        } else if (bundle != null && bundle.getState() == Bundle.STARTING) {
-            return bundle.getHeaders("").get(Constants.BUNDLE_ACTIVATIONPOLICY) == null;
-        }
-        return awaitsStartEvent && bundle != null && bundle.getState() == Bundle.ACTIVE;
     }
 
     /** Whether there is a different version to return to. */

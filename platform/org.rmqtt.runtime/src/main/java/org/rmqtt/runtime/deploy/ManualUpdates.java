@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.rmqtt.api.broker.PluginView;
-import org.rmqtt.runtime.deploy.Trial.Origin;
+import org.rmqtt.runtime.deploy.Update.Origin;
 import org.rmqtt.runtime.deploy.Updater.Change;
 import org.rmqtt.support.jar.BundleFile;
 
@@ -52,9 +52,9 @@ final class ManualUpdates {
         }
     }
 
-    private Trial.Listener listener(Bundle bundle, String version, CompletableFuture<Optional<String>> result) {
+    private Update.Listener listener(Bundle bundle, String version, CompletableFuture<Optional<String>> result) {
         ManagedBundle managed = updater.manage(bundle);
-        return new Trial.Listener() {
+        return new Update.Listener() {
             @Override
             public void succeeded(BundleFile jar) {
                 result.complete(Optional.empty());

@@ -20,7 +20,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Version;
 import org.rmqtt.api.broker.PluginView;
-import org.rmqtt.runtime.deploy.Trial.Origin;
+import org.rmqtt.runtime.deploy.Update.Origin;
 import org.rmqtt.runtime.deploy.Updater.Change;
 import org.rmqtt.support.jar.BundleFile;
 import org.rmqtt.support.jar.DeploymentStore;
@@ -46,7 +46,7 @@ final class PluginDirectory {
     private @Nullable Map<String, DeployedFile.State> lastListing;
     private boolean isStoreLoaded;
 
-    /** Whether a trial has ended since the last reconciliation. */
+    /** Whether an update has ended since the last reconciliation. */
     private boolean isDirty;
 
     private volatile List<PluginView> views = List.of();
@@ -184,9 +184,13 @@ final class PluginDirectory {
                 slots.all.remove(slot);
                 withdraw(slot, changes, removals);
             } else if (best != null && best.jar != null && !best.equals(before)) {
-                // overwriting a jar restarts its bundle, even with the same content
-                boolean isForced = before != null && before.name().equals(best.name());
-                changes.add(new Change(attach(slot, best), best.jar, isForced, listener(slot, best)));
+                ManagedBundle managed = attach(slot, best);
+                // Overwriting a plug-in restarts it, even with the same content. A library would restart its users.
+                boolean isForced = before != null
+                        && before.name().equals(best.name())
+                        && DeployedFile.isExclusive(best.jar)
+                        && !isShipped(managed);
+                changes.add(new Change(managed, best.jar, isForced, listener(slot, best)));
             } else if (best == null && slot.stored != null && (slot.managed == null || slot.managed.bundle == null)) {
                 BundleFile stored = slot.stored;
                 ManagedBundle managed = attach(slot, slot.files.get(0));
@@ -221,7 +225,7 @@ final class PluginDirectory {
 
     private ManagedBundle attach(Slot slot, DeployedFile file) {
         ManagedBundle managed = slot.managed;
-        if (managed != null && managed.installed() != null) {
+        if (managed != null && (managed.installed() != null || updater.hasPendingSwap(managed))) {
             return managed;
         }
         Bundle existing = counterpart(slot, file);
@@ -253,12 +257,11 @@ final class PluginDirectory {
                 .orElse(null);
     }
 
-    private Trial.Listener listener(Slot slot, DeployedFile file) {
-        return new Trial.Listener() {
+    private Update.Listener listener(Slot slot, DeployedFile file) {
+        return new Update.Listener() {
             @Override
             public void succeeded(BundleFile jar) {
                 isDirty = true;
-                file.hang = null;
                 slot.fileName = file.name();
                 slot.symbolicName = jar.symbolicName();
                 slot.version = jar.version();
@@ -272,18 +275,20 @@ final class PluginDirectory {
             }
 
             @Override
-            public void undecided(@Nullable Failure failure) {
-                Failure hang = slot.managed != null && slot.managed.isActivating() ? failure : null;
-                if ((hang == null) != (file.hang == null)) {
-                    isDirty = true;
-                    file.hang = hang;
+            public void revoked(BundleFile previous) {
+                slot.version = previous.version();
+                if (cache.contains(previous)) {
+                    persist(slot, previous);
+                } else {
+                    // a stored copy of the shipped jar would outlast an upgrade of the broker
+                    slot.stored = null;
                 }
             }
         };
     }
 
-    private Trial.Listener fallbackListener(Slot slot, BundleFile jar) {
-        return new Trial.Listener() {
+    private Update.Listener fallbackListener(Slot slot, BundleFile jar) {
+        return new Update.Listener() {
             @Override
             public void succeeded(BundleFile running) {}
 
@@ -326,8 +331,6 @@ final class PluginDirectory {
             if (rejection != null && (installed == null || !file.isSupersededBy(installed))) {
                 Bundle running = slot == null || slot.managed == null ? null : slot.managed.installed();
                 failed.add(view(file, rejection.reason() + consequence(running, rejection)));
-            } else if (file.hang != null && file.equals(installed)) {
-                failed.add(view(file, file.hang.reason()));
             }
         }
         try {

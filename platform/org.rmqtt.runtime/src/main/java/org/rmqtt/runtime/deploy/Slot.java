@@ -15,7 +15,7 @@ final class Slot {
     String symbolicName;
     String version;
 
-    /** The file that is installed or on trial; null if no file is usable. */
+    /** The file that is installed, or being installed; null if no file is usable. */
     @Nullable
     DeployedFile installed;
 

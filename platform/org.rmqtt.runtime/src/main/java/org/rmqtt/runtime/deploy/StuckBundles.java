@@ -9,11 +9,12 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.hooks.bundle.CollisionHook;
 import org.osgi.framework.hooks.bundle.FindHook;
+import org.rmqtt.runtime.plugin.Bundles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bundles whose activation hangs and ignores an interrupt. The framework cannot update such a bundle, so its replacement is
+ * The bundles whose start or stop hangs and ignores an interrupt. The framework cannot update such a bundle, so its replacement is
  * installed beside it, even with the same version. It is hidden from the list of plug-ins until it can be uninstalled. Thread-safe.
  */
 final class StuckBundles implements CollisionHook, FindHook {
@@ -29,7 +30,7 @@ final class StuckBundles implements CollisionHook, FindHook {
     /** Uninstalls a bundle as soon as that is possible, and then runs a task on another thread. */
     void abandon(Bundle bundle, Runnable afterwards) {
         LOG.warn(
-                "Activation of bundle {} {} does not respond to an interrupt; bundle {} is uninstalled when it returns",
+                "Bundle {} {} does not respond to an interrupt; bundle {} is uninstalled when it returns",
                 bundle.getSymbolicName(),
                 bundle.getVersion(),
                 bundle.getBundleId());
@@ -39,7 +40,7 @@ final class StuckBundles implements CollisionHook, FindHook {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        FrameworkCalls.retrying(bundle::uninstall);
+                        Bundles.retrying(bundle::uninstall);
                         bundles.remove(bundle);
                         hooks.unregister();
                         afterwards.run();

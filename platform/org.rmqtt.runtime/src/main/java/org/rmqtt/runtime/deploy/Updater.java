@@ -2,14 +2,11 @@ package org.rmqtt.runtime.deploy;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,34 +14,43 @@ import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
-import org.rmqtt.api.config.ConfigValues;
-import org.rmqtt.runtime.deploy.BundleHealth.Status;
-import org.rmqtt.runtime.deploy.Trial.Baseline;
-import org.rmqtt.runtime.deploy.Trial.Origin;
-import org.rmqtt.runtime.deploy.Trial.Phase;
+import org.rmqtt.runtime.deploy.Installer.Swap;
+import org.rmqtt.runtime.deploy.ManagedBundle.Predecessor;
+import org.rmqtt.runtime.deploy.Update.Baseline;
+import org.rmqtt.runtime.deploy.Update.Origin;
+import org.rmqtt.runtime.plugin.Bundles;
+import org.rmqtt.runtime.plugin.Lifecycle;
+import org.rmqtt.runtime.plugin.PluginHeaders;
+import org.rmqtt.runtime.plugin.PluginStatus;
+import org.rmqtt.runtime.plugin.PluginStatus.Cause;
+import org.rmqtt.runtime.plugin.PluginStatus.State;
 import org.rmqtt.support.jar.BundleFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates bundles, puts each new revision on {@link Trial}, and restores the last jar that has run if the trial fails. Confined to the
+ * Keeps a new jar if its {@link Lifecycle} makes it ready, and otherwise restores the last jar that was. Confined to the
  * deployer's thread.
  */
 final class Updater {
     private static final Logger LOG = LoggerFactory.getLogger(Updater.class);
 
-    private static final String TIMEOUT_HEADER = "RMQTT-Start-Timeout";
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    /** Configurations arrive asynchronously, so a component can fail just after its bundle has started. */
+    private static final Duration PROBATION = Duration.ofSeconds(1);
+
+    /** At startup, a component can also fail because its configuration has not arrived yet. */
+    private static final Duration STARTUP_GRACE = Duration.ofSeconds(5);
+
+    /** A revision is unreadable for a moment, while the framework completes an update. */
+    private static final int SNAPSHOT_ATTEMPTS = 4;
 
     private final BundleContext context;
     private final FrameworkCalls framework;
-    private final BundleHealth health;
+    private final Lifecycle lifecycle;
+    private final StandIns standIns;
     private final Installer installer;
     private final JarCache cache;
     private final Set<ManagedBundle> all = new LinkedHashSet<>();
-
-    /** The security services that a bundle had before an update that was rolled back, until it has them again. */
-    private final Map<ManagedBundle, Set<String>> restoring = new HashMap<>();
 
     private boolean hasUnusedJars;
 
@@ -53,12 +59,13 @@ final class Updater {
      *
      * @param isForced whether to replace even an identical revision, which restarts the bundle
      */
-    record Change(ManagedBundle target, BundleFile jar, boolean isForced, Trial.Listener listener) {}
+    record Change(ManagedBundle target, BundleFile jar, boolean isForced, Update.Listener listener) {}
 
-    Updater(BundleContext context, Installer installer, JarCache cache) {
+    Updater(BundleContext context, Lifecycle lifecycle, Installer installer, JarCache cache) {
         this.context = context;
         this.framework = new FrameworkCalls(context);
-        this.health = new BundleHealth(context);
+        this.lifecycle = lifecycle;
+        this.standIns = new StandIns(context);
         this.installer = installer;
         this.cache = cache;
     }
@@ -86,108 +93,68 @@ final class Updater {
         return managed;
     }
 
+    boolean hasPendingSwap(ManagedBundle managed) {
+        return installer.hasPendingSwap(managed);
+    }
+
     /** Applies changes together, so that a library and its users can move to new versions at once. */
     void apply(List<Change> changes, List<ManagedBundle> removals, Origin origin) throws InterruptedException {
-        Map<Change, Baseline> baselines = new LinkedHashMap<>();
-        for (Change change : changes) {
-            endTrial(change.target());
-            baselines.put(change, baseline(change.target(), origin));
-        }
-        Set<Bundle> changed = new HashSet<>();
+        hasUnusedJars = true;
         for (ManagedBundle managed : removals) {
-            remove(managed, changed);
+            endUpdate(managed);
+            installer.submit(new Swap(
+                    managed, null, true, result -> result.filter(failure -> !failure.equals(Failure.SUPERSEDED))
+                            .ifPresent(failure -> LOG.error(
+                                    "Failed to uninstall the bundle of {}: {}", managed.location, failure.reason()))));
         }
-        Map<ManagedBundle, Boolean> toStart = new LinkedHashMap<>();
-        for (Change change : changes) {
-            ManagedBundle managed = change.target();
-            Bundle old = managed.installed();
-            boolean isMarked = old == null || FrameworkCalls.isMarkedAsStarted(old);
-            if (isMarked || (old != null && old.getState() == Bundle.ACTIVE)) {
-                toStart.put(managed, isMarked);
-            }
-            install(change, Objects.requireNonNull(baselines.get(change)), origin, changed);
-        }
+        changes.forEach(change -> submit(change, origin));
+        installer.advance();
         if (origin == Origin.STARTUP) {
             changes.forEach(change -> addDependentsOfLastRun(change.target()));
         }
-        restart(origin, changed, toStart);
-        hasUnusedJars = true;
-        checkTrials();
+        check();
     }
 
-    private void remove(ManagedBundle managed, Set<Bundle> changed) throws InterruptedException {
-        endTrial(managed);
-        Bundle bundle = managed.installed();
-        try {
-            installer.uninstall(managed);
-            if (bundle != null && bundle.getState() == Bundle.UNINSTALLED) {
-                LOG.info("Uninstalled bundle {} {}", bundle.getSymbolicName(), bundle.getVersion());
-                changed.add(bundle);
-            }
-        } catch (BundleException | IllegalStateException e) {
-            LOG.error("Failed to uninstall the bundle of {}: {}", managed.location, e.getMessage());
-        }
-        all.remove(managed);
-    }
-
-    private void install(Change change, Baseline baseline, Origin origin, Set<Bundle> changed)
-            throws InterruptedException {
+    private void submit(Change change, Origin origin) {
         ManagedBundle managed = change.target();
         BundleFile jar = change.jar();
         Bundle old = managed.installed();
+        Update unfinished = managed.update;
+        endUpdate(managed);
         all.add(managed);
+        // a rollback returns to what ran before the unfinished update
+        Baseline baseline =
+                unfinished != null && managed.canRollBack() ? unfinished.baseline() : baseline(managed, origin);
+        Update update = new Update(origin, baseline, change.listener());
+        if (!change.isForced() && old != null && jar.isSameAs(managed.current) && !hasPendingSwap(managed)) {
+            managed.update = update;
+            return;
+        }
         try {
-            Duration timeout = startTimeout(jar.headers().getValue(TIMEOUT_HEADER));
-            if (change.isForced() || old == null || !jar.isSameAs(managed.current)) {
-                if (origin != Origin.OPERATOR
-                        && old != null
-                        && framework.closure(old).contains(context.getBundle())) {
-                    throw new BundleException("bundle " + old.getSymbolicName()
-                            + " cannot be replaced from the plug-in directory; upgrade the broker instead");
-                }
-                BundleFile good = managed.good;
-                changed.add(installer.put(managed, good != null && good.isSameAs(jar) ? good : cache.copy(jar)));
-                LOG.info("{} bundle {} {}", old == null ? "Installed" : "Updated", jar.symbolicName(), jar.version());
+            PluginHeaders.parseTimeout(jar.headers().getValue(PluginHeaders.TIMEOUT));
+            if (origin != Origin.OPERATOR
+                    && old != null
+                    && framework.closure(old).contains(context.getBundle())) {
+                throw new BundleException("bundle " + old.getSymbolicName()
+                        + " cannot be replaced from the plug-in directory; upgrade the broker instead");
             }
-            managed.trial = new Trial(origin, baseline, change.listener(), timeout);
+            BundleFile good = managed.good;
+            BundleFile copy = good != null && good.isSameAs(jar) ? good : cache.copy(jar);
+            installer.submit(
+                    new Swap(managed, copy, origin != Origin.OPERATOR, failure -> swapped(managed, update, failure)));
         } catch (BundleException | IOException | IllegalArgumentException | IllegalStateException e) {
-            change.listener().rejected(new Failure(describe(e), false));
+            change.listener().rejected(Failure.of(e));
         }
     }
 
-    private static Duration startTimeout(@Nullable String header) {
-        try {
-            return header == null ? DEFAULT_TIMEOUT : ConfigValues.parseDuration(header.strip());
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("invalid header " + TIMEOUT_HEADER + ": " + e.getMessage());
-        }
-    }
-
-    private static String describe(Exception e) {
-        return e.getCause() == null ? String.valueOf(e.getMessage()) : e.getMessage() + " " + e.getCause();
-    }
-
-    /** Starts these bundles, persistently or not, and those that can resolve now. */
-    private void restart(Origin origin, Set<Bundle> changed, Map<ManagedBundle, Boolean> toStart)
-            throws InterruptedException {
-        if (origin != Origin.OPERATOR) {
-            framework.refresh(changed);
-            for (ManagedBundle managed : all) {
-                Bundle bundle = managed.installed();
-                if (bundle != null
-                        && bundle.getState() == Bundle.INSTALLED
-                        && FrameworkCalls.isMarkedAsStarted(bundle)) {
-                    toStart.putIfAbsent(managed, true);
-                }
-            }
-        }
-        // before any starts: a bundle that one thread resolves and another one starts may lose its components
-        framework.resolve(toStart.keySet().stream()
-                .map(ManagedBundle::installed)
-                .filter(Objects::nonNull)
-                .toList());
-        for (Map.Entry<ManagedBundle, Boolean> each : toStart.entrySet()) {
-            installer.start(each.getKey(), each.getValue());
+    private void swapped(ManagedBundle managed, Update update, Optional<Failure> failure) {
+        hasUnusedJars = true;
+        if (failure.isEmpty()) {
+            managed.update = update;
+        } else if (failure.get().equals(Failure.SUPERSEDED)) {
+            update.listener().undecided(failure.get());
+        } else {
+            update.listener().rejected(failure.get());
         }
     }
 
@@ -199,23 +166,27 @@ final class Updater {
         Set<Bundle> dependents = origin == Origin.OPERATOR
                 ? Set.of()
                 : framework.closure(bundle).stream()
-                        .filter(other -> !other.equals(bundle) && isRunning(other))
+                        .filter(other -> !other.equals(bundle) && isReady(other))
                         .collect(Collectors.toSet());
-        Phase phase = health.of(managed, bundle).phase();
         return new Baseline(
                 dependents,
-                origin != Origin.STARTUP && (phase == Phase.UNSATISFIED || phase == Phase.COMPONENT_FAILED),
-                BundleHealth.securityServices(bundle));
+                origin != Origin.STARTUP && mayBeEnvironmental(lifecycle.status(bundle)),
+                StandIns.securityServices(bundle));
+    }
+
+    /** Whether the configuration or a server, rather than the jar, may be at fault. */
+    private static boolean mayBeEnvironmental(PluginStatus status) {
+        return status.cause() == Cause.COMPONENT || status.cause() == Cause.READINESS;
     }
 
     /** At startup nothing runs yet, so the dependents are the bundles that have run with the previous version. */
     private void addDependentsOfLastRun(ManagedBundle library) {
-        Trial trial = library.trial;
+        Update update = library.update;
         BundleFile previous = library.good;
-        if (trial == null || previous == null || !library.canRollBack()) {
+        if (update == null || previous == null || !library.canRollBack()) {
             return;
         }
-        Set<Bundle> dependents = new HashSet<>(trial.baseline.dependents());
+        Set<Bundle> dependents = new HashSet<>(update.baseline().dependents());
         for (ManagedBundle other : all) {
             if (!other.equals(library)
                     && other.bundle != null
@@ -224,26 +195,30 @@ final class Updater {
                 dependents.add(other.bundle);
             }
         }
-        trial.baseline = new Baseline(dependents, false, trial.baseline.securityServices());
+        library.update = new Update(
+                update.origin(),
+                new Baseline(dependents, false, update.baseline().securityServices()),
+                update.listener());
     }
 
-    private boolean isRunning(Bundle bundle) {
-        return health.of(bundle, null).phase() == Phase.RUNNING;
+    private boolean isReady(Bundle bundle) {
+        return !installer.isChanging(bundle) && lifecycle.status(bundle).state() == State.READY;
     }
 
-    /** Another change has arrived. A version that runs by now is the one to return to. */
-    private void endTrial(ManagedBundle managed) {
-        Trial trial = managed.trial;
+    /** Another change has arrived. A version that is ready by now is the one to return to. */
+    private void endUpdate(ManagedBundle managed) {
+        Update update = managed.update;
         Bundle bundle = managed.installed();
-        restoring.remove(managed);
-        if (trial != null
+        standIns.forget(managed);
+        if (update != null
                 && bundle != null
                 && managed.modified == bundle.getLastModified()
-                && status(managed, bundle, trial).phase() == Phase.RUNNING) {
-            commit(managed, trial);
-        } else if (trial != null) {
-            managed.trial = null;
-            trial.listener.undecided(new Failure("the bundle was changed again before it had started", false));
+                && snapshot(managed, bundle) == null
+                && status(bundle, update).state() == State.READY) {
+            commit(managed, update);
+        } else if (update != null) {
+            managed.update = null;
+            update.listener().undecided(Failure.SUPERSEDED);
         }
     }
 
@@ -253,24 +228,22 @@ final class Updater {
     }
 
     /** Someone else has installed or updated a bundle, for example in the web console. It is too late to verify the jar first. */
-    void adoptRevision(Bundle bundle, boolean isNew, Trial.Listener listener) {
+    void adoptRevision(Bundle bundle, boolean isNew, Update.Listener listener) {
         ManagedBundle managed = manage(bundle);
-        if (managed.trial != null) {
-            managed.trial.listener.undecided(new Failure("the bundle was changed again before it had started", false));
+        if (managed.update != null) {
+            managed.update.listener().undecided(Failure.SUPERSEDED);
         }
         managed.good = isNew ? null : managed.good;
         managed.modified = bundle.getLastModified();
-        managed.activation = null;
-        managed.awaitsStartEvent = true;
         managed.current = null;
+        managed.failedSnapshots = 0;
         hasUnusedJars = true;
-        Duration timeout = DEFAULT_TIMEOUT;
         try {
-            timeout = startTimeout(bundle.getHeaders("").get(TIMEOUT_HEADER));
+            PluginHeaders.parseTimeout(bundle.getHeaders("").get(PluginHeaders.TIMEOUT));
         } catch (IllegalArgumentException e) {
             LOG.warn("Bundle {} has an {}", bundle.getSymbolicName(), e.getMessage());
         }
-        managed.trial = new Trial(Origin.OPERATOR, Baseline.UNKNOWN, listener, timeout);
+        managed.update = new Update(Origin.OPERATOR, Baseline.UNKNOWN, listener);
     }
 
     /** Rebuilds the jar of someone else's update, unless it is known; returns why that has failed. */
@@ -282,136 +255,144 @@ final class Updater {
             return null;
         } catch (IOException e) {
             hasUnusedJars = true;
-            return new Failure(describe(e), false);
-        }
-    }
-
-    /** The framework reports this after the components of a bundle have been activated. */
-    void started(Bundle bundle) {
-        ManagedBundle managed = find(bundle);
-        if (managed != null) {
-            managed.awaitsStartEvent = false;
+            return Failure.of(e);
         }
     }
 
     /** Restarts a bundle whose stuck predecessor is gone, which may have registered and removed services in the meantime. */
-    void restartSuccessor(ManagedBundle managed) throws BundleException, InterruptedException {
+    void restartSuccessor(ManagedBundle managed) throws InterruptedException {
         Bundle bundle = managed.installed();
-        if (bundle != null && bundle.getState() == Bundle.ACTIVE && !managed.isActivating()) {
-            restoring.put(managed, BundleHealth.securityServices(bundle));
-            Installer.stop(bundle);
-            installer.start(managed, false);
+        if (bundle != null
+                && bundle.getState() == Bundle.ACTIVE
+                && lifecycle.calls().running(bundle) == null) {
+            standIns.expect(managed, StandIns.securityServices(bundle));
+            installer.restart(bundle);
+            installer.advance();
         }
     }
 
-    /** Commits or rolls back the trials that are due. */
-    void checkTrials() throws InterruptedException {
-        for (ManagedBundle managed : new ArrayList<>(all)) {
+    /** Continues the pending swaps, and commits or rolls back the updates that are due. */
+    void check() throws InterruptedException {
+        installer.advance();
+        for (ManagedBundle managed : List.copyOf(all)) {
             Bundle bundle = managed.installed();
-            Trial trial = managed.trial;
-            if (bundle == null) {
-                endTrial(managed);
+            if (bundle == null && !hasPendingSwap(managed)) {
+                endUpdate(managed);
                 all.remove(managed);
-            } else if (trial != null && managed.modified == bundle.getLastModified()) {
-                check(managed, bundle, trial);
+                hasUnusedJars = true;
+            } else if (bundle != null
+                    && managed.modified == bundle.getLastModified()
+                    && !installer.isChanging(bundle)) {
+                check(managed, bundle);
             }
         }
-        restoring.entrySet().removeIf(each -> isRestored(each.getKey(), each.getValue()));
+        standIns.dismissRestored(this::isReady);
         if (hasUnusedJars) {
             deleteUnusedJars();
         }
     }
 
-    private void check(ManagedBundle managed, Bundle bundle, Trial trial) throws InterruptedException {
-        Status status = status(managed, bundle, trial);
-        boolean isDue = trial.observe(status.phase(), System.nanoTime());
-        switch (status.phase()) {
-            case RUNNING -> {
-                if (isDue || !managed.canRollBack()) {
-                    commit(managed, trial);
-                }
-            }
-            case STOPPED -> {
-                if (managed.good != null && !managed.canRollBack()) {
-                    commit(managed, trial);
-                } else {
-                    trial.listener.undecided(null);
-                }
-            }
-            case IDLE -> {
-                // only the caller of start learns why it fails
-                if (isDue && managed.canRollBack()) {
-                    installer.start(managed, false);
-                } else if (isDue) {
-                    trial.listener.undecided(null);
-                }
-            }
-            case BLOCKED -> {}
-            case ACTIVATING -> {
-                if (isDue) {
-                    Activation activation = managed.activation;
-                    String reason = "the activation timed out after " + trial.startTimeout.toMillis() + " ms"
-                            + (activation == null ? "" : activation.location());
-                    fail(managed, trial, new Failure(reason, true));
-                }
-            }
-            case UNSATISFIED, COMPONENT_FAILED -> {
-                if (trial.baseline.hadProblems() || !managed.canRollBack()) {
-                    // the previous version would do no better
-                    trial.listener.undecided(status.phase() == Phase.UNSATISFIED ? null : status.failure());
-                } else if (isDue) {
-                    fail(managed, trial, status.failure());
-                }
-            }
-            case UNREADABLE -> {
-                if (isDue) {
-                    managed.trial = null;
-                    fail(managed, trial, status.failure());
-                }
-            }
-            case BUNDLE_FAILED -> fail(managed, trial, status.failure());
+    private void check(ManagedBundle managed, Bundle bundle) throws InterruptedException {
+        Predecessor predecessor = managed.predecessor;
+        if (predecessor != null
+                && !managed.canRollBack()
+                && lifecycle.linkageFailure(bundle).isPresent()) {
+            managed.predecessor = null;
+            managed.good = predecessor.jar();
+            managed.update = Objects.requireNonNullElse(managed.update, predecessor.replacedBy());
+            predecessor.replacedBy().listener().revoked(predecessor.jar());
+        }
+        Update update = managed.update;
+        if (update == null) {
+            return;
+        }
+        Failure unreadable = snapshot(managed, bundle);
+        if (unreadable == null) {
+            decide(managed, bundle, update);
+        } else if (++managed.failedSnapshots >= SNAPSHOT_ATTEMPTS) {
+            managed.update = null;
+            fail(managed, update, unreadable);
         }
     }
 
-    /** The bundle's own status, or else that of a dependent that it has broken. */
-    private Status status(ManagedBundle managed, Bundle bundle, Trial trial) {
-        Failure unreadable = snapshot(managed, bundle);
-        if (unreadable != null) {
-            return new Status(Phase.UNREADABLE, unreadable);
+    private void decide(ManagedBundle managed, Bundle bundle, Update update) throws InterruptedException {
+        PluginStatus status = status(bundle, update);
+        boolean hasSettled = status.age().compareTo(PROBATION) >= 0;
+        if (mayBeEnvironmental(status) && (update.baseline().hadProblems() || !managed.canRollBack())) {
+            // the previous version would do no better
+            update.listener().undecided(status.state() == State.FAILED ? Failure.of(status) : null);
+            return;
         }
-        Status own = health.of(managed, bundle);
-        for (Bundle dependent : own.phase() == Phase.RUNNING ? trial.baseline.dependents() : Set.<Bundle>of()) {
-            if (!FrameworkCalls.isMarkedAsStarted(dependent)) {
+        switch (status.state()) {
+            case READY -> {
+                if (hasSettled || !managed.canRollBack()) {
+                    commit(managed, update);
+                }
+            }
+            case STOPPED -> {
+                if (Bundles.isMarkedAsStarted(bundle) && status.cause() != Cause.NOT_REQUESTED) {
+                    if (hasSettled) {
+                        // someone else's start has failed, and only its caller has learned why
+                        installer.resume(bundle);
+                    }
+                } else if (managed.good != null && !managed.canRollBack()) {
+                    commit(managed, update);
+                } else {
+                    update.listener().undecided(null);
+                }
+            }
+            case STARTING, WAITING, STOPPING -> {
+                if (status.isOverdue()) {
+                    fail(managed, update, Failure.of(status));
+                }
+            }
+            case FAILED -> {
+                if (update.origin() != Origin.STARTUP
+                        || status.cause() != Cause.COMPONENT
+                        || status.age().compareTo(STARTUP_GRACE) >= 0) {
+                    fail(managed, update, Failure.of(status));
+                }
+            }
+        }
+    }
+
+    /** The bundle's own status, or else that of a dependent that is not ready again. */
+    private PluginStatus status(Bundle bundle, Update update) {
+        PluginStatus own = lifecycle.status(bundle);
+        for (Bundle dependent : own.state() == State.READY ? update.baseline().dependents() : Set.<Bundle>of()) {
+            PluginStatus status = Bundles.isMarkedAsStarted(dependent) ? lifecycle.status(dependent) : own;
+            if (status.state() == State.READY || status.state() == State.STOPPED || status.state() == State.STOPPING) {
                 continue;
             }
             ManagedBundle other = find(dependent);
-            Status status = other == null ? health.of(dependent, null) : health.of(other, dependent);
-            if (status.phase() == Phase.RUNNING || status.phase() == Phase.IDLE) {
-                continue;
-            } else if (status.phase() == Phase.ACTIVATING
-                    || (other != null && other.trial != null && other.canRollBack())) {
-                return new Status(Phase.BLOCKED);
-            }
-            Failure failure = status.failure();
-            String reason = "it breaks bundle " + dependent.getSymbolicName() + ": " + failure.reason();
-            return new Status(status.phase(), new Failure(reason, failure.hasRun()));
+            boolean isJudgedFirst =
+                    other != null && (hasPendingSwap(other) || (other.update != null && other.canRollBack()));
+            return isJudgedFirst
+                    ? new PluginStatus(State.WAITING, Cause.NONE, "")
+                    : status.because("it breaks bundle " + dependent.getSymbolicName() + ": " + status.reason());
         }
         return own;
     }
 
-    private void commit(ManagedBundle managed, Trial trial) {
-        managed.trial = null;
+    private void commit(ManagedBundle managed, Update update) {
         BundleFile jar = Objects.requireNonNull(managed.current);
+        if (managed.good != null && managed.canRollBack()) {
+            managed.predecessor = new Predecessor(managed.good, update);
+        } else if (managed.predecessor != null && update.origin() != Origin.OPERATOR) {
+            // the same jar has been copied again
+            managed.predecessor = new Predecessor(managed.predecessor.jar(), update);
+        }
+        managed.update = null;
         managed.good = jar;
-        trial.listener.succeeded(jar);
+        update.listener().succeeded(jar);
         hasUnusedJars = true;
     }
 
-    private void fail(ManagedBundle managed, Trial trial, Failure failure) throws InterruptedException {
+    private void fail(ManagedBundle managed, Update update, Failure failure) throws InterruptedException {
         Bundle failed = managed.installed();
         BundleFile good = managed.good;
         if (failed == null || good == null || !managed.canRollBack()) {
-            trial.listener.undecided(failure);
+            update.listener().undecided(failure);
             return;
         }
         LOG.warn(
@@ -420,50 +401,34 @@ final class Updater {
                 failed.getVersion(),
                 good.version(),
                 failure.reason());
-        managed.trial = null;
-        hasUnusedJars = true;
-        boolean isMarked = FrameworkCalls.isMarkedAsStarted(failed);
-        Map<ManagedBundle, Boolean> toStart = new LinkedHashMap<>();
-        if (isMarked || managed.activation != null || failed.getState() > Bundle.RESOLVED) {
-            toStart.put(managed, isMarked);
-        }
-        trial.baseline.dependents().stream()
-                .filter(FrameworkCalls::isMarkedAsStarted)
-                .forEach(dependent -> toStart.put(manage(dependent), true));
-        try {
-            restart(trial.origin, Set.of(installer.put(managed, good)), toStart);
-            restoring.put(managed, trial.baseline.securityServices());
-            trial.listener.rejected(failure);
-        } catch (BundleException | IOException | IllegalStateException e) {
-            LOG.error("Failed to roll back bundle {}: {}", good.symbolicName(), describe(e));
-            trial.listener.rejected(
-                    new Failure(failure.reason() + "; the rollback failed: " + describe(e), failure.hasRun()));
-        }
+        managed.update = null;
+        installer.submit(new Swap(managed, good, update.origin() != Origin.OPERATOR, result -> {
+            hasUnusedJars = true;
+            String reason = failure.reason();
+            if (result.isEmpty()) {
+                standIns.expect(managed, update.baseline().securityServices());
+            } else if (!result.get().equals(Failure.SUPERSEDED)) {
+                LOG.error(
+                        "Failed to roll back bundle {}: {}",
+                        good.symbolicName(),
+                        result.get().reason());
+                reason += "; the rollback failed: " + result.get().reason();
+            }
+            update.listener().rejected(new Failure(reason, failure.hasRun()));
+        }));
+        installer.advance();
     }
 
-    /**
-     * The core refuses requests in the place of each security service that has gone. That must end for a service that only the
-     * rejected version had, but not before the restored version enforces everything that it did before.
-     */
-    private boolean isRestored(ManagedBundle managed, Set<String> services) {
-        Bundle bundle = managed.installed();
-        if (bundle == null || services.isEmpty()) {
-            return true;
-        }
-        boolean isRestored = health.of(managed, bundle).phase() == Phase.RUNNING
-                && BundleHealth.securityServices(bundle).containsAll(services);
-        if (isRestored) {
-            health.dismissStandIns(bundle);
-        }
-        return isRestored;
-    }
-
-    /** Leaves at most two copies for each bundle. */
+    /** Leaves at most two copies for each bundle, and those of an update in progress. */
     void deleteUnusedJars() {
         hasUnusedJars = false;
         try {
-            cache.retain(all.stream()
-                    .flatMap(managed -> Stream.of(managed.current, managed.good))
+            Stream<BundleFile> installed = all.stream()
+                    .flatMap(managed -> Stream.of(
+                            managed.current,
+                            managed.good,
+                            managed.predecessor == null ? null : managed.predecessor.jar()));
+            cache.retain(Stream.concat(installed, installer.pendingJars())
                     .filter(Objects::nonNull)
                     .map(BundleFile::file)
                     .collect(Collectors.toSet()));

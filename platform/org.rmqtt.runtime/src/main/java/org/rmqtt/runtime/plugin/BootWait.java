@@ -2,6 +2,7 @@ package org.rmqtt.runtime.plugin;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,10 @@ import java.util.concurrent.TimeoutException;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.runtime.plugin.Lifecycle.Observation;
+import org.rmqtt.runtime.plugin.PluginStatus.Cause;
+import org.rmqtt.runtime.plugin.PluginStatus.State;
+import org.rmqtt.runtime.plugin.ReadinessProbe.Report;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +32,9 @@ final class BootWait {
     private final Set<String> wanted;
     private final Duration limit;
 
+    /** Awaited like the wanted ones, whether or not they are listed. */
+    private final Set<String> deployed = new LinkedHashSet<>();
+
     BootWait(BundleContext context, Plugins plugins, Set<String> wanted, Duration limit) {
         this.context = context;
         this.plugins = plugins;
@@ -34,24 +42,25 @@ final class BootWait {
         this.limit = limit;
     }
 
-    private PluginReadiness readiness(String name) {
-        return PluginReadiness.of(name, context, plugins);
+    /** Starts the deployed plug-ins. The disabled ones run too, but the node does not depend on them. */
+    void startDeployed(Set<String> disabled) {
+        new Deployments(context).startAll();
+        deployed.addAll(plugins.deployedNames());
+        deployed.removeAll(disabled);
     }
 
     /** Whether the session storage is still making its first attempt to recover. */
-    boolean isRecovering() {
-        return isRecovering(readiness(Plugins.STORAGE));
-    }
-
-    private boolean isRecovering(PluginReadiness storage) {
+    private boolean isRecovering(Observation storage) {
         return wanted.contains(Plugins.STORAGE)
                 && isPending(Plugins.STORAGE, storage)
-                && storage.failure().isEmpty()
+                && storage.status().state() != State.FAILED
                 && storage.trouble().isEmpty();
     }
 
     void awaitRecovery() throws InterruptedException {
-        for (PluginReadiness now = readiness(Plugins.STORAGE); isRecovering(now); now = readiness(Plugins.STORAGE)) {
+        for (Observation now = plugins.observe(Plugins.STORAGE);
+                isRecovering(now);
+                now = plugins.observe(Plugins.STORAGE)) {
             pause(now);
         }
     }
@@ -66,16 +75,18 @@ final class BootWait {
     Set<String> await(LatePlugins late, Runnable onFirstCluster) throws InterruptedException {
         Set<String> cluster = new HashSet<>();
         long deadline = System.nanoTime() + limit.toNanos();
-        for (String name : wanted) {
+        Set<String> names = new LinkedHashSet<>(wanted);
+        names.addAll(deployed);
+        for (String name : names) {
             String problem = await(name, deadline, onFirstCluster);
             if (problem.isEmpty()) {
                 continue;
             }
-            PluginKind kind = plugins.kind(name);
-            switch (kind) {
-                case CLUSTER -> cluster.add(name);
-                case SECURITY, STORAGE -> late.add(name, kind);
-                case OTHER -> {}
+            PluginKind kind = kind(name);
+            if (kind == PluginKind.CLUSTER && wanted.contains(name)) {
+                cluster.add(name);
+            } else if (kind != PluginKind.OTHER) {
+                late.add(name, kind);
             }
             LOG.warn(
                     "Plug-in {} {}; opening the listeners {}",
@@ -86,17 +97,25 @@ final class BootWait {
         return cluster;
     }
 
+    /** Access fails closed without being asked to. Any other plug-in that promises no readiness may merely use the storage or the cluster. */
+    private PluginKind kind(String name) {
+        if (plugins.isAwaited(name) || !plugins.observe(name).reports().isEmpty()) {
+            return plugins.kind(name);
+        }
+        return plugins.usesSecurity(name) ? PluginKind.SECURITY : PluginKind.OTHER;
+    }
+
     /** Returns why a plug-in is not ready in the end; empty if it is, or need not be. */
     private String await(String name, long deadline, Runnable onFirstCluster) throws InterruptedException {
-        PluginReadiness now = readiness(name);
+        Observation now = plugins.observe(name);
         while (isPending(name, now) && System.nanoTime() - deadline < 0) {
-            if (now.awaitsFirstCluster()) {
+            if (now.reports().stream().anyMatch(Report::awaitsFirstCluster)) {
                 onFirstCluster.run();
             }
             boolean hasReported = !now.reports().isEmpty();
             pause(now);
-            now = readiness(name);
-            if (hasReported && now.reports().isEmpty() && now.failure().isEmpty()) {
+            now = plugins.observe(name);
+            if (hasReported && now.reports().isEmpty() && isStopped(now) && plugins.kind(name) != PluginKind.SECURITY) {
                 // its bundle was stopped, which has the same effect as after the start
                 return "";
             }
@@ -110,22 +129,40 @@ final class BootWait {
                     now.trouble().isEmpty() ? "it is still starting, or has failed to start" : now.trouble());
             while (now.pending().isPresent() && !plugins.isUnloaded(name)) {
                 pause(now);
-                now = readiness(name);
+                now = plugins.observe(name);
             }
         }
-        return plugins.isUnloaded(name) || now.reports().isEmpty() && !plugins.isAwaited(name) ? "" : now.problem();
+        return isExpected(name, now) ? now.status().problem() : "";
+    }
+
+    private static boolean isStopped(Observation now) {
+        return now.status().state() == State.STOPPING || now.status().state() == State.STOPPED;
+    }
+
+    /** Whether it matters to clients that a plug-in is not ready. A shipped one says so in its manifest; any deployed one may. */
+    private boolean isExpected(String name, Observation now) {
+        PluginStatus status = now.status();
+        if (plugins.isUnloaded(name) || (status.cause() == Cause.NOT_REQUESTED && !wanted.contains(name))) {
+            return false;
+        }
+        return plugins.isAwaited(name)
+                || !now.reports().isEmpty()
+                || (deployed.contains(name) && status.state() != State.WAITING);
     }
 
     /** Whether a plug-in is neither ready nor has failed. */
-    private boolean isPending(String name, PluginReadiness now) {
-        return !plugins.isUnloaded(name)
-                && (now.reports().isEmpty()
-                        ? plugins.isAwaited(name) && now.failure().isEmpty()
-                        : now.pending().isPresent());
+    private boolean isPending(String name, Observation now) {
+        boolean mayBecomeReady =
+                switch (now.status().state()) {
+                    case READY, FAILED -> false;
+                    case STARTING -> plugins.isAwaited(name) || !now.status().isOverdue();
+                    case STOPPED, STOPPING, WAITING -> plugins.isAwaited(name);
+                };
+        return isExpected(name, now) && (mayBecomeReady || now.pending().isPresent());
     }
 
     /** Returns early if the plug-in becomes ready. */
-    private static void pause(PluginReadiness now) throws InterruptedException {
+    private static void pause(Observation now) throws InterruptedException {
         try {
             now.pending().orElseGet(CompletableFuture::new).get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException e) {
@@ -149,7 +186,7 @@ final class BootWait {
         }
     }
 
-    /** The deployer starts deployed jars on its own thread. Clients are refused if a required one is still missing afterwards. */
+    /** A plug-in without a Readiness may register its security services late. Clients are refused if a required one is still missing afterwards. */
     void awaitDeployed(RequiredPlugins required) {
         long deadline = System.nanoTime() + Math.min(limit.toNanos(), TimeUnit.SECONDS.toNanos(DEPLOYED_SECONDS));
         try {

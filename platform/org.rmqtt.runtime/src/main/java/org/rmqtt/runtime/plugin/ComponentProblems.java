@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -26,8 +27,7 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.KeyCatalog;
 
 /** Explains why the components of a started bundle do not run. Any thread. */
-public record ComponentProblems(
-        BundleContext context, ServiceComponentRuntime components, ConfigurationAdmin configurations) {
+record ComponentProblems(BundleContext context, ServiceComponentRuntime components, ConfigurationAdmin configurations) {
     private static final String CAUSED_BY = "Caused by: ";
     private static final Pattern WRAPPER = Pattern.compile(
             "[\\w.]+\\.(InvocationTargetException|ExceptionInInitializerError|ComponentException)\\b.*");
@@ -71,18 +71,25 @@ public record ComponentProblems(
         return problems.stream().distinct().collect(Collectors.joining("; "));
     }
 
-    /** Why a component has failed to activate, or cannot be loaded; empty if none has. */
-    public String failures(Bundle bundle) {
+    /**
+     * Why a component has failed to activate; empty if none has.
+     *
+     * @param verifies whether to find invalid descriptions and classes too, which is slow
+     */
+    String failure(Bundle bundle, String prefix, boolean verifies) {
         Collection<ComponentDescriptionDTO> all = components.getComponentDescriptionDTOs(bundle);
         String declared = bundle.getHeaders("").get("Service-Component");
-        if (all.isEmpty() && declared != null && !declared.isBlank() && !declared.contains("*")) {
+        if (verifies && all.isEmpty() && declared != null && !declared.isBlank() && !declared.contains("*")) {
             return "no valid component description in " + declared;
         }
         for (ComponentDescriptionDTO description : all) {
+            if (!description.name.startsWith(prefix)) {
+                continue;
+            }
             for (ComponentConfigurationDTO component : components.getComponentConfigurationDTOs(description)) {
                 if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
                     return description.name + " failed: " + cause(component.failure);
-                } else if (component.state != ComponentConfigurationDTO.ACTIVE) {
+                } else if (verifies && component.state != ComponentConfigurationDTO.ACTIVE) {
                     try {
                         // SCR only logs this failure
                         bundle.loadClass(description.implementationClass);
@@ -95,11 +102,27 @@ public record ComponentProblems(
         return "";
     }
 
-    /** Which service or configuration the only plug-in of a bundle lacks; empty if none. Other bundles have idle components by design. */
-    public String unsatisfied(Bundle bundle) {
-        int plugins = Plugins.names(bundle).size();
-        boolean isDeployed = new Deployments(context).has(bundle);
-        return plugins == 1 || (plugins == 0 && isDeployed) ? of(Plugins.mainName(bundle), bundle, "", isDeployed) : "";
+    /** A component that SCR activates now, because its configuration or a service has arrived after the bundle's start. */
+    Optional<String> activating(Bundle bundle, String prefix) {
+        return configurationsOf(bundle)
+                .filter(each -> each.state == ComponentConfigurationDTO.SATISFIED && each.description.immediate)
+                .map(each -> each.description.name)
+                .filter(name -> name.startsWith(prefix))
+                .findFirst();
+    }
+
+    /** Whether a component runs only when the plug-in is requested by name. */
+    boolean awaitsSwitch(String plugin, Bundle bundle) {
+        return components.getComponentDescriptionDTOs(bundle).stream()
+                .flatMap(description -> Stream.concat(
+                        description.properties.values().stream(),
+                        Arrays.stream(description.references).map(reference -> reference.target)))
+                .anyMatch(target -> String.valueOf(target).endsWith(PluginRegistry.CONDITION + plugin + ")"));
+    }
+
+    private Stream<ComponentConfigurationDTO> configurationsOf(Bundle bundle) {
+        return components.getComponentDescriptionDTOs(bundle).stream()
+                .flatMap(description -> components.getComponentConfigurationDTOs(description).stream());
     }
 
     /** The plug-in's condition is registered, but SCR may still be binding it on another thread. */
@@ -109,7 +132,7 @@ public record ComponentProblems(
     }
 
     /** The first exception of a stack trace that is not a mere wrapper. */
-    public static String cause(String trace) {
+    static String cause(String trace) {
         List<String> lines = String.valueOf(trace).lines().toList();
         List<String> causes = Stream.concat(
                         lines.stream().limit(1),

@@ -2,11 +2,11 @@ package org.rmqtt.runtime.plugin;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
-import org.osgi.framework.ServiceReference;
 import org.rmqtt.api.broker.PluginView;
 
 /** What an operator has added to the shipped bundles. Any thread. */
@@ -33,16 +33,13 @@ public record Deployments(BundleContext context) {
         return ask(UpdateStatus::isBusy, false);
     }
 
+    /** Returns when the start of each deployed bundle has begun. */
+    void startAll() {
+        ask(UpdateStatus::startDeployed, CompletableFuture.<Void>completedFuture(null))
+                .join();
+    }
+
     private <T> T ask(Function<UpdateStatus, T> question, T absent) {
-        ServiceReference<UpdateStatus> reference = context.getServiceReference(UpdateStatus.class);
-        UpdateStatus status = reference == null ? null : context.getService(reference);
-        if (status == null) {
-            return absent;
-        }
-        try {
-            return question.apply(status);
-        } finally {
-            context.ungetService(reference);
-        }
+        return Services.with(context, UpdateStatus.class, absent, question);
     }
 }

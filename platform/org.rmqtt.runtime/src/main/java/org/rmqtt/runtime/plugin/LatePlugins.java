@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import org.osgi.framework.BundleContext;
 
 /**
  * The security and storage plug-ins that were not ready when the listeners opened. Each keeps clients out until it is ready, or an
@@ -13,7 +12,6 @@ import org.osgi.framework.BundleContext;
  */
 final class LatePlugins {
     private final Map<String, PluginKind> kinds = new ConcurrentSkipListMap<>();
-    private final BundleContext context;
     private final Plugins plugins;
 
     /**
@@ -24,8 +22,7 @@ final class LatePlugins {
      */
     record Refusal(String summary, String cause) {}
 
-    LatePlugins(BundleContext context, Plugins plugins) {
-        this.context = context;
+    LatePlugins(Plugins plugins) {
         this.plugins = plugins;
     }
 
@@ -37,9 +34,9 @@ final class LatePlugins {
     Optional<Refusal> refusal() {
         for (Map.Entry<String, PluginKind> each : List.copyOf(kinds.entrySet())) {
             String name = each.getKey();
-            String problem = plugins.isUnloaded(name)
+            String problem = plugins.isUnloaded(name) || plugins.isUndeployed(name)
                     ? ""
-                    : PluginReadiness.of(name, context, plugins).problem();
+                    : plugins.observe(name).status().problem();
             if (!problem.isEmpty()) {
                 String kind = each.getValue().name().toLowerCase(Locale.ROOT);
                 return Optional.of(new Refusal(

@@ -20,11 +20,11 @@ import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /** Explains why a bundle does not resolve, without trying to resolve it. Any thread. */
-public record MissingRequirements(BundleContext context) {
+record MissingRequirements(BundleContext context) {
     private static final int MAX_LISTED = 5;
 
     /** The mandatory requirements that nothing satisfies, in one line; empty if there is none. */
-    public String of(Bundle bundle) {
+    String of(Bundle bundle) {
         List<String> missing = find(bundle, new HashSet<>());
         return missing.size() <= MAX_LISTED
                 ? String.join("; ", missing)
@@ -42,9 +42,16 @@ public record MissingRequirements(BundleContext context) {
         List<String> missing = new ArrayList<>();
         for (BundleRequirement requirement : revision.getDeclaredRequirements(null)) {
             if (isMandatory(requirement)) {
-                Collection<BundleCapability> providers = framework.findProviders(requirement);
+                Collection<BundleCapability> providers =
+                        requirement.getNamespace().equals(BundleRevision.HOST_NAMESPACE)
+                                ? Bundles.hosts(context, requirement)
+                                : framework.findProviders(requirement);
                 if (providers.isEmpty()) {
                     missing.add(describe(requirement));
+                } else if (new WiringIsolation(new Deployments(context))
+                        .allowed(requirement, providers)
+                        .isEmpty()) {
+                    missing.add("a deployed fragment cannot attach to a shipped bundle");
                 } else {
                     unresolvable(providers, visited).ifPresent(missing::add);
                 }
@@ -67,7 +74,7 @@ public record MissingRequirements(BundleContext context) {
         return Optional.ofNullable(reason);
     }
 
-    private static boolean isMandatory(BundleRequirement requirement) {
+    static boolean isMandatory(BundleRequirement requirement) {
         return directive(requirement, Constants.RESOLUTION_DIRECTIVE, Constants.RESOLUTION_MANDATORY)
                         .equals(Constants.RESOLUTION_MANDATORY)
                 && directive(requirement, Constants.EFFECTIVE_DIRECTIVE, Constants.EFFECTIVE_RESOLVE)

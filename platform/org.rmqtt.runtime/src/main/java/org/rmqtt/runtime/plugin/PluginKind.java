@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.rmqtt.api.backlog.MessageStore;
@@ -38,31 +40,34 @@ enum PluginKind {
                 .toList();
     }
 
+    static PluginKind of(Bundle bundle) {
+        return Collections.min(allOf(bundle));
+    }
+
     /**
-     * The kind whose service interfaces the bundle's classes refer to. The classes are read, because a plug-in that has failed or is
+     * The kinds whose service interfaces the bundle's classes refer to. The classes are read, because a plug-in that has failed or is
      * not ready has registered no service, and may not even be resolved.
      */
-    static PluginKind of(Bundle bundle) {
-        PluginKind kind = OTHER;
+    static Set<PluginKind> allOf(Bundle bundle) {
+        Set<PluginKind> kinds = EnumSet.of(OTHER);
         try {
             Enumeration<URL> classes = bundle.findEntries("/", "*.class", true);
             for (URL each :
                     Collections.list(Objects.requireNonNullElse(classes, Collections.<URL>emptyEnumeration()))) {
                 try (InputStream in = each.openStream()) {
-                    kind = Collections.min(List.of(kind, ofClass(new String(in.readAllBytes(), ISO_8859_1))));
+                    kinds.addAll(ofClass(new String(in.readAllBytes(), ISO_8859_1)));
                 }
             }
-            return kind;
+            return kinds;
         } catch (IOException | IllegalStateException e) {
             // access control fails closed
-            return SECURITY;
+            return EnumSet.of(SECURITY);
         }
     }
 
-    private static PluginKind ofClass(String content) {
+    private static List<PluginKind> ofClass(String content) {
         return Stream.of(values())
                 .filter(kind -> kind.constants.stream().anyMatch(content::contains))
-                .findFirst()
-                .orElse(OTHER);
+                .toList();
     }
 }

@@ -121,6 +121,7 @@ public final class PluginStarter {
     private static final long DEPLOYMENTS_MILLIS = 1000;
 
     private final RequiredPlugins required;
+    private final Lifecycle lifecycle;
     private final Plugins plugins;
     private final LatePlugins late;
     private final SecurityWatch security;
@@ -158,10 +159,13 @@ public final class PluginStarter {
         this.context = context;
         required = new RequiredPlugins(
                 Path.of(context.getProperty("rmqtt.data.dir"), "security-plugins"), System::nanoTime);
-        plugins = new Plugins(context, components, configurations, required, access::dismiss);
+        // the activator of this bundle has registered it
+        lifecycle = context.getService(context.getServiceReference(Lifecycle.class));
+        lifecycle.setMonitor(runtime.pluginMonitor());
+        plugins = new Plugins(context, lifecycle, components, configurations, required, access::dismiss);
         registration = context.registerService(PluginRegistry.class, plugins, new Hashtable<>());
-        deployments = new DeploymentWatch(plugins, new Deployments(context));
-        late = new LatePlugins(context, plugins);
+        deployments = new DeploymentWatch(plugins);
+        late = new LatePlugins(plugins);
         security = new SecurityWatch(context, components, access, required, late);
         alarms = context.registerService(AlarmSource.class, security, null);
         storageAlarm = context.registerService(AlarmSource.class, new StorageWatch(plugins, () -> wanted), null);
@@ -169,20 +173,12 @@ public final class PluginStarter {
 
         List<String> resumed = resumed(config);
         List<String> afterRecovery = new ArrayList<>(resumed);
-        apply(config, name -> {
-            if (DefaultPlugins.FIRST.contains(name)) {
-                start(name);
-            } else {
-                afterRecovery.add(name);
-            }
-        });
+        List<String> first = new ArrayList<>();
+        apply(config, name -> (DefaultPlugins.FIRST.contains(name) ? first : afterRecovery).add(name));
         Set<String> awaited = new LinkedHashSet<>(wanted);
         awaited.addAll(resumed);
         BootWait wait = new BootWait(context, plugins, awaited, ConfigValues.parseDuration(config.boot__timeout()));
-        if (!wait.isRecovering()) {
-            afterRecovery.forEach(this::start);
-            afterRecovery.clear();
-        }
+        Set<String> disabled = disabled(config);
         afterRecovery.stream().filter(DefaultPlugins.LATER::contains).forEach(this::limitDeferral);
 
         CompletableFuture<Void> settled = unlisted;
@@ -190,6 +186,8 @@ public final class PluginStarter {
         Thread boot = new Thread(
                 () -> {
                     try {
+                        first.forEach(this::startAtBoot);
+                        wait.startDeployed(disabled);
                         openGate(wait, afterRecovery, gate);
                         banner.printWhenListening(this::onListening, settled);
                     } catch (InterruptedException | IllegalStateException | RejectedExecutionException e) {
@@ -215,11 +213,7 @@ public final class PluginStarter {
     /** Bridges and queues find their sessions only after the recovery, so they start after it. */
     private void openGate(BootWait wait, List<String> afterRecovery, BootGate gate) throws InterruptedException {
         wait.awaitRecovery();
-        for (String name : afterRecovery) {
-            if (!plugins.isUnloaded(name) && !later.isShutdown()) {
-                start(name);
-            }
-        }
+        afterRecovery.forEach(this::startAtBoot);
         Set<String> cluster = wait.await(late, gate::listen);
         wait.awaitClusterConfig();
         wait.awaitDeployed(required);
@@ -234,6 +228,13 @@ public final class PluginStarter {
         later.scheduleWithFixedDelay(this::checkSecurity, SECURITY_MILLIS, SECURITY_MILLIS, TimeUnit.MILLISECONDS);
         later.scheduleWithFixedDelay(
                 this::checkDeployments, DEPLOYMENTS_MILLIS, DEPLOYMENTS_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void startAtBoot(String name) {
+        if (!plugins.isUnloaded(name) && !later.isShutdown()) {
+            plugins.deployedStart(name)
+                    .ifPresentOrElse(call -> call.thenRunAsync(() -> startAtBoot(name), later), () -> start(name));
+        }
     }
 
     private void onListening() {
@@ -379,13 +380,9 @@ public final class PluginStarter {
     private void bundleChanged(BundleEvent event) {
         if (event.getType() == BundleEvent.STARTED) {
             plugins.started(event.getBundle(), wanted);
-            deployments.started(event.getBundle());
         }
         if (event.getType() == BundleEvent.STARTED && listening.isDone()) {
             checkSecurity();
-        }
-        if (event.getType() == BundleEvent.UPDATED) {
-            deployments.updated(event.getBundle());
         }
         boolean came = (event.getType() & (BundleEvent.INSTALLED | BundleEvent.UPDATED)) != 0;
         if (came && startsAgain.compareAndSet(false, true)) {
@@ -417,6 +414,7 @@ public final class PluginStarter {
     void deactivate() {
         context.removeBundleListener(arrivals);
         later.shutdownNow();
+        lifecycle.setMonitor(null);
         security.close();
         alarms.unregister();
         storageAlarm.unregister();

@@ -12,25 +12,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
-import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.broker.PluginRegistry.PluginException;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.broker.PluginView.State;
 import org.rmqtt.api.config.DefaultPlugins;
-import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.runtime.plugin.LifecycleCall.Kind;
+import org.rmqtt.runtime.plugin.PluginStatus.Cause;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +40,6 @@ import org.slf4j.LoggerFactory;
 final class Plugins implements PluginRegistry {
 
     private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
-    private static final String AWAITED = "RMQTT-Awaited";
 
     /** The launcher installs such a plug-in, with all that it needs, before anything starts. */
     private static final String FIRST = "RMQTT-First";
@@ -47,8 +48,6 @@ final class Plugins implements PluginRegistry {
     static final String STORAGE = "rmqtt-session-storage";
 
     private static final String INSTALLS = "(rmqtt.installs=rest)";
-    private static final int LOCK_TRIES = 100;
-    private static final long LOCK_PAUSE_NANOS = 100_000_000;
 
     private final BundleContext context;
     private final ServiceComponentRuntime components;
@@ -61,12 +60,7 @@ final class Plugins implements PluginRegistry {
     private final Consumer<String> onStopped;
 
     private final Deployments deployments;
-    private final MissingRequirements requirements;
-    private final ComponentProblems problems;
-    private final Map<Bundle, StartFailure> startFailures = new ConcurrentHashMap<>();
-
-    /** Applies until the bundle is modified again. */
-    private record StartFailure(long modified, String reason) {}
+    private final Lifecycle lifecycle;
 
     private final Set<String> asked = new TreeSet<>();
 
@@ -78,6 +72,7 @@ final class Plugins implements PluginRegistry {
 
     Plugins(
             BundleContext context,
+            Lifecycle lifecycle,
             ServiceComponentRuntime components,
             ConfigurationAdmin configurations,
             RequiredPlugins required,
@@ -88,10 +83,9 @@ final class Plugins implements PluginRegistry {
         this.components = components;
         this.configurations = configurations;
         this.parts = new CoreParts(components);
-        this.switches = new PluginSwitches(context);
+        this.switches = lifecycle.switches();
         this.deployments = new Deployments(context);
-        this.requirements = new MissingRequirements(context);
-        this.problems = new ComponentProblems(context, components, configurations);
+        this.lifecycle = lifecycle;
     }
 
     /** Those parts of the core that can be switched off. */
@@ -102,9 +96,7 @@ final class Plugins implements PluginRegistry {
     /** Whether the node is not to serve clients before a plug-in says that it is ready. */
     boolean isAwaited(String name) {
         return name.equals(STORAGE)
-                || look(name)
-                        .filter(bundle -> "true".equals(bundle.getHeaders("").get(AWAITED)))
-                        .isPresent();
+                || look(name).filter(PluginHeaders::isAwaited).isPresent();
     }
 
     /** Whether a plug-in has to be there before clients can connect, however long it takes. */
@@ -124,6 +116,12 @@ final class Plugins implements PluginRegistry {
                 : look(name).map(PluginKind::of).orElse(PluginKind.OTHER);
     }
 
+    boolean usesSecurity(String name) {
+        return look(name)
+                .filter(bundle -> PluginKind.allOf(bundle).contains(PluginKind.SECURITY))
+                .isPresent();
+    }
+
     boolean isUnloaded(String name) {
         return unloaded.contains(name);
     }
@@ -138,25 +136,31 @@ final class Plugins implements PluginRegistry {
         return has(name) && look(name).filter(deployments::has).isEmpty();
     }
 
-    /** Why a plug-in has failed to start; empty if it runs, or only waits for a service or its configuration. */
-    String failure(String name) {
-        try {
-            Bundle bundle = look(name).orElse(null);
-            if (bundle == null) {
-                return unstarted.containsKey(name) ? "no bundle provides it" : "";
-            } else if (bundle.getState() != Bundle.ACTIVE) {
-                return unstarted.containsKey(name) ? whyInactive(bundle) : "";
-            }
-            String prefix = names(bundle).size() > 1 ? KeyCatalog.pid(name) : "";
-            boolean hasFailed = components.getComponentDescriptionDTOs(bundle).stream()
-                    .filter(description -> description.name.startsWith(prefix))
-                    .flatMap(description -> components.getComponentConfigurationDTOs(description).stream())
-                    .anyMatch(component -> component.state == ComponentConfigurationDTO.FAILED_ACTIVATION);
-            return hasFailed ? trouble(name, bundle) : "";
-        } catch (IllegalStateException | IllegalArgumentException e) {
-            LOG.debug("Plug-in {} changed while it was inspected", name, e);
-            return "";
-        }
+    Lifecycle.Observation observe(String name) {
+        return look(name).map(bundle -> lifecycle.observe(name, bundle)).orElseGet(() -> lifecycle.observeAbsent(name));
+    }
+
+    /** The deployed plug-ins whose bundles are meant to run. One without a name in its manifest has that of its bundle. */
+    List<String> deployedNames() {
+        return deployments.bundles().stream()
+                .filter(PluginHeaders::hasCode)
+                .filter(bundle ->
+                        Bundles.isMarkedAsStarted(bundle) || lifecycle.calls().wasStarted(bundle))
+                .flatMap(bundle -> names(bundle).isEmpty() ? Stream.of(mainName(bundle)) : names(bundle).stream())
+                .toList();
+    }
+
+    /** Whether the jar of a plug-in that is not listed has been deleted. A stuck bundle is absent for a moment while it is replaced. */
+    boolean isUndeployed(String name) {
+        return look(name).isEmpty() && !deployments.isUpdating() && look(name).isEmpty() && !asked().contains(name);
+    }
+
+    /** Completes when the start of a deployed plug-in's bundle has returned; empty if none is in progress. */
+    Optional<CompletionStage<?>> deployedStart(String name) {
+        return look(name)
+                .filter(deployments::has)
+                .map(lifecycle.calls()::running)
+                .map(call -> call.result);
     }
 
     /** Starts a plug-in again whose components have not been given the configuration that is there for them. */
@@ -169,12 +173,17 @@ final class Plugins implements PluginRegistry {
         try {
             Bundle bundle = find(name);
             // one that is being stopped has no configured components either, and is to stay stopped
-            if (lacksConfiguration(bundle) && bundle.getState() == Bundle.ACTIVE) {
+            if (lifecycle.calls().running(bundle) == null
+                    && lacksConfiguration(bundle)
+                    && bundle.getState() == Bundle.ACTIVE) {
                 LOG.warn("Restarting plug-in {}: it did not receive its configuration", name);
-                bundle.stop(Bundle.STOP_TRANSIENT);
-                start(bundle);
+                lifecycle
+                        .calls()
+                        .run(bundle, Kind.DEACTIVATION, () -> bundle.stop(Bundle.STOP_TRANSIENT))
+                        .or(() -> start(name, bundle))
+                        .ifPresent(reason -> LOG.error("Plug-in {} failed to start: {}", name, reason));
             }
-        } catch (PluginException | BundleException | IOException | InvalidSyntaxException e) {
+        } catch (PluginException | IOException | InvalidSyntaxException e) {
             LOG.error("Plug-in {} failed to start: {}", name, e.getMessage());
         }
     }
@@ -259,55 +268,30 @@ final class Plugins implements PluginRegistry {
 
     private PluginView view(String name, Bundle bundle) {
         String version = bundle.getVersion().toString();
-        if (bundle.getState() != Bundle.ACTIVE) {
-            boolean isWanted = unstarted.containsKey(name)
-                    || bundle.getState() != Bundle.UNINSTALLED
-                            && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted();
-            String reason = isWanted ? whyInactive(bundle) : "";
-            return reason.isEmpty()
-                    ? new PluginView(name, version, State.STOPPED, stateName(bundle.getState()))
-                    : new PluginView(name, version, State.FAILED, reason);
-        }
-        if (names(bundle).size() > 1 && !switches.isOn(name)) {
+        PluginStatus status = lifecycle.observe(name, bundle).status();
+        int state = bundle.getState();
+        if (state == Bundle.ACTIVE && !status.isOverdue() && names(bundle).size() > 1 && !switches.isOn(name)) {
             return new PluginView(name, version, State.STOPPED, "");
         }
-        String trouble = trouble(name, bundle);
-        return new PluginView(name, version, trouble.isEmpty() ? State.ACTIVE : State.FAILED, trouble);
-    }
-
-    /** What the components of a bundle lack, or why they failed. */
-    private String trouble(String name, Bundle bundle) {
-        return problems.of(name, bundle, names(bundle).size() > 1 ? KeyCatalog.pid(name) : "", deployments.has(bundle));
-    }
-
-    /** Why a bundle does not resolve, or why its last start failed; empty if neither is known. */
-    String whyInactive(Bundle bundle) {
-        String missing = requirements.of(bundle);
-        StartFailure failure = startFailures.get(bundle);
-        return missing.isEmpty() && failure != null && failure.modified() == bundle.getLastModified()
-                ? failure.reason()
-                : missing;
-    }
-
-    /** Starts a bundle that is marked as started; a failure shows in its view. */
-    void tryToStart(Bundle bundle) {
-        try {
-            bundle.start(Bundle.START_TRANSIENT);
-        } catch (BundleException e) {
-            explain(bundle, e);
+        boolean hasFailed =
+                switch (status.state()) {
+                    case STOPPED, READY, STOPPING -> false;
+                    case STARTING, WAITING -> status.isOverdue() || status.cause() == Cause.COMPONENT;
+                    case FAILED -> isWanted(name, bundle) && !lifecycle.hasOwnAlarm(bundle, status);
+                };
+        if (hasFailed) {
+            return new PluginView(name, version, State.FAILED, status.reason());
         }
+        return state == Bundle.ACTIVE
+                ? new PluginView(name, version, State.ACTIVE, "")
+                : new PluginView(name, version, State.STOPPED, stateName(state));
     }
 
-    private String explain(Bundle bundle, BundleException e) {
-        boolean isActivator =
-                e.getType() == BundleException.ACTIVATOR_ERROR || e.getCause() instanceof ClassNotFoundException;
-        String reason = isActivator && e.getCause() != null
-                ? "the activator failed: "
-                        + ComponentProblems.cause(e.getCause().toString())
-                : String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
-        startFailures.keySet().removeIf(each -> each.getState() == Bundle.UNINSTALLED);
-        startFailures.put(bundle, new StartFailure(bundle.getLastModified(), reason));
-        return whyInactive(bundle);
+    private boolean isWanted(String name, Bundle bundle) {
+        return unstarted.containsKey(name)
+                || bundle.getState() == Bundle.ACTIVE
+                || Bundles.isMarkedAsStarted(bundle)
+                || Bundles.isFragment(bundle);
     }
 
     /** A bundle has started, whoever started it. */
@@ -316,7 +300,6 @@ final class Plugins implements PluginRegistry {
         names(bundle).stream()
                 .filter(name -> listed.contains(name) && isAwaited(name))
                 .forEach(switches::turnOn);
-        startFailures.remove(bundle);
     }
 
     private static String stateName(int state) {
@@ -350,17 +333,18 @@ final class Plugins implements PluginRegistry {
             }
             throw e;
         }
-        try {
-            start(name, bundle);
-        } catch (BundleException e) {
-            String trouble = "plug-in " + name + " failed to start: " + explain(bundle, e);
-            unstarted.put(name, trouble);
-            throw new PluginException(trouble, e);
+        Optional<String> failure = start(name, bundle);
+        if (failure.isPresent()) {
+            String trouble = "plug-in " + name + " failed to start: " + failure.get();
+            if (lifecycle.calls().running(bundle) == null) {
+                unstarted.put(name, trouble);
+            }
+            throw new PluginException(trouble, null);
         }
         unstarted.remove(name);
-        String trouble = trouble(name, bundle);
-        if (!trouble.isEmpty()) {
-            throw new PluginException("plug-in " + name + " is not operational: " + trouble, null);
+        PluginStatus status = lifecycle.observe(name, bundle).status();
+        if (status.cause() == Cause.COMPONENT) {
+            throw new PluginException("plug-in " + name + " is not operational: " + status.reason(), null);
         }
     }
 
@@ -381,17 +365,18 @@ final class Plugins implements PluginRegistry {
             if (bundle.isEmpty()) {
                 continue;
             }
-            try {
-                start(name, bundle.get());
+            Optional<String> failure = start(name, bundle.get());
+            if (failure.isEmpty()) {
                 if (unstarted.remove(name) == null) {
                     // somebody has stopped it meanwhile
-                    stop(name, bundle.get());
+                    stop(name, bundle.get())
+                            .ifPresent(reason -> LOG.error("Plug-in {} failed to stop: {}", name, reason));
                 } else {
                     LOG.info("Plug-in {} started now that its dependencies are installed", name);
                     started.add(name);
                 }
-            } catch (BundleException e) {
-                String trouble = "plug-in " + name + " failed to start: " + explain(bundle.get(), e);
+            } else {
+                String trouble = "plug-in " + name + " failed to start: " + failure.get();
                 // DeploymentWatch logs the others
                 if (unstarted.replace(name, trouble) != null
                         && !trouble.equals(each.getValue())
@@ -403,9 +388,20 @@ final class Plugins implements PluginRegistry {
         return started;
     }
 
-    private void start(String name, Bundle bundle) throws BundleException {
+    /** Returns why it has failed. */
+    private Optional<String> start(String name, Bundle bundle) {
+        return lifecycle
+                .calls()
+                .run(bundle, Kind.ACTIVATION, () -> activate(name, bundle))
+                .map(reason -> {
+                    String missing = new MissingRequirements(context).of(bundle);
+                    return missing.isEmpty() ? reason : missing;
+                });
+    }
+
+    private void activate(String name, Bundle bundle) throws BundleException {
         try {
-            start(bundle);
+            Bundles.start(context, bundle, true);
         } finally {
             // the core must know that a plug-in is wanted even if it has failed
             if (isAwaited(name)) {
@@ -417,29 +413,24 @@ final class Plugins implements PluginRegistry {
         }
     }
 
-    private void stop(String name, Bundle bundle) throws BundleException {
-        switches.turnOff(name);
-        if (names(bundle).stream().noneMatch(switches::isOn)) {
-            bundle.stop();
-        }
+    /** Returns why it has failed. */
+    private Optional<String> stop(String name, Bundle bundle) {
+        return lifecycle.calls().run(bundle, Kind.DEACTIVATION, () -> {
+            try {
+                switches.turnOff(name);
+                if (names(bundle).stream().noneMatch(switches::isOn)) {
+                    bundle.stop();
+                }
+            } finally {
+                // also if the caller has given up by now
+                release(bundle);
+            }
+        });
     }
 
-    /** A bundle that cannot be resolved because another one is being resolved is tried again for some seconds. */
-    private static void start(Bundle bundle) throws BundleException {
-        for (int tries = 1; ; tries++) {
-            try {
-                // at once, also while the start level changes; then the mark, by which the core tells an update from a
-                // stop
-                bundle.start(Bundle.START_TRANSIENT);
-                bundle.start();
-                return;
-            } catch (BundleException e) {
-                if (tries == LOCK_TRIES || !String.valueOf(e.getMessage()).contains("global lock")) {
-                    throw e;
-                }
-                LockSupport.parkNanos(LOCK_PAUSE_NANOS);
-            }
-        }
+    private void release(Bundle bundle) {
+        required.release(mainName(bundle));
+        onStopped.accept(bundle.getSymbolicName());
     }
 
     @Override
@@ -458,11 +449,11 @@ final class Plugins implements PluginRegistry {
                 return;
             }
             Bundle bundle = find(name);
-            stop(name, bundle);
-            required.release(mainName(bundle));
-            onStopped.accept(bundle.getSymbolicName());
-        } catch (BundleException e) {
-            throw new PluginException("plug-in " + name + " failed to stop: " + e.getMessage(), e);
+            Optional<String> failure = stop(name, bundle);
+            if (failure.isPresent()) {
+                release(bundle);
+                throw new PluginException("plug-in " + name + " failed to stop: " + failure.get(), null);
+            }
         } finally {
             required.persist();
         }

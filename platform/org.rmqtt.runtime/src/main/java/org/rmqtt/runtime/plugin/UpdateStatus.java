@@ -1,6 +1,7 @@
 package org.rmqtt.runtime.plugin;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.rmqtt.api.broker.PluginView;
 
 /** A service that reports on bundle updates. Thread-safe; does not block. */
@@ -10,4 +11,7 @@ public interface UpdateStatus {
 
     /** Whether bundles are being replaced, so that a stopped one may be about to start. */
     boolean isBusy();
+
+    /** Lets the bundles of the plug-in directory start, which wait for this at boot. Completes when each start has begun. */
+    CompletableFuture<Void> startDeployed();
 }

@@ -50,6 +50,7 @@ class BootWaitTest {
 
     private Framework framework;
     private BundleContext context;
+    private Lifecycle lifecycle;
     private Plugins plugins;
     private LatePlugins late;
     private boolean awaitsFirstCluster;
@@ -73,14 +74,16 @@ class BootWaitTest {
                 new Class<?>[] {ServiceComponentRuntime.class},
                 (proxy, method, arguments) -> List.of());
         RequiredPlugins required = new RequiredPlugins(cache.resolve("security-plugins"), System::nanoTime);
-        plugins = new Plugins(context, noComponents, null, required, stopped -> {});
-        late = new LatePlugins(context, plugins);
+        lifecycle = new Lifecycle(context, System::nanoTime);
+        plugins = new Plugins(context, lifecycle, noComponents, null, required, stopped -> {});
+        late = new LatePlugins(plugins);
     }
 
     @AfterEach
     void stop() throws Exception {
         framework.stop();
         framework.waitForStop(0);
+        lifecycle.close();
     }
 
     /** Installs an awaited plug-in that consists of one of the interfaces above. */

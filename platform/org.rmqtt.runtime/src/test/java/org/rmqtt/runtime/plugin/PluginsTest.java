@@ -36,6 +36,7 @@ class PluginsTest {
     private Framework framework;
     private BundleContext context;
     private RequiredPlugins required;
+    private Lifecycle lifecycle;
     private Plugins plugins;
 
     @BeforeEach
@@ -49,13 +50,15 @@ class PluginsTest {
                 (proxy, method, arguments) ->
                         Collection.class.isAssignableFrom(method.getReturnType()) ? List.of() : null);
         required = new RequiredPlugins(cache.resolve("security-plugins"), System::nanoTime);
-        plugins = new Plugins(context, noComponents, null, required, stopped -> {});
+        lifecycle = new Lifecycle(context, System::nanoTime);
+        plugins = new Plugins(context, lifecycle, noComponents, null, required, stopped -> {});
     }
 
     @AfterEach
     void stop() throws Exception {
         framework.stop();
         framework.waitForStop(0);
+        lifecycle.close();
     }
 
     private Bundle install(String name, String header, String value) {

@@ -214,8 +214,8 @@ class ArchitectureIT {
                                 // at most a second, for SCR's own thread, so that the next client sees a core plug-in
                                 // switched
                                 "CoreParts.await",
-                                // at most ten seconds, and only while another thread holds the framework's global lock
-                                "Plugins.start",
+                                // until the plug-in's deadline, so that a change of the list has taken effect on return
+                                "LifecycleCalls.run",
                                 // once per process, for its own threads to start
                                 "NettyLoops.<init>",
                                 // no messages exist yet

@@ -375,7 +375,11 @@ class PluginUpdateIT {
                                     "component.xml",
                                     "<component name='org.acme.class'><implementation class='com.absent.Main'/></component>"));
             String reference = "<reference name='task' interface='java.lang.Runnable' target='(a=b)'/>";
-            write("service", plugin("service", "2.0.0").component(Idle.class, "", reference));
+            write(
+                    "service",
+                    plugin("service", "2.0.0")
+                            .header("RMQTT-Start-Timeout", "5s")
+                            .component(Idle.class, "", reference));
             write("waiting", withActivator(hanging("waiting"), WaitingActivator.class));
             // with the same version, it collides with the jar that is restored
             write("stuck", withActivator(hanging("stuck").header("Bundle-Version", "1.0.0"), Stuck.class));
