@@ -4,7 +4,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A plug-in that is not of use as soon as its bundle is started registers this service while it starts. Listeners open at
- * boot only when every plug-in named in {@code plugins.default_startups} is ready, has failed, or took too long. In the last
+ * boot only when every listed or deployed plug-in is ready, has failed, or took too long. In the last
  * two cases a security, storage or cluster plug-in makes the node refuse CONNECT until it is ready or unloaded. The node
  * continues without any other plug-in.
  */

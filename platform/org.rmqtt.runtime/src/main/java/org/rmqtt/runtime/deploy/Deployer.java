@@ -127,10 +127,11 @@ public final class Deployer implements BundleUpdater, UpdateStatus, BundleListen
 
     private void check() throws InterruptedException {
         boolean startsAll = isStartRequested && frameworkState() == Bundle.ACTIVE;
-        updater.check();
+        installer.advance();
         if (startsAll) {
             started.complete(null);
         }
+        updater.check();
     }
 
     private int frameworkState() {
@@ -150,7 +151,8 @@ public final class Deployer implements BundleUpdater, UpdateStatus, BundleListen
     private void poll(Origin origin) throws InterruptedException {
         check();
         if (directory != null) {
-            directory.poll(origin);
+            // in order, because a later jar may need the services of an earlier one
+            directory.poll(origin, !installer.awaitsStop());
         }
     }
 

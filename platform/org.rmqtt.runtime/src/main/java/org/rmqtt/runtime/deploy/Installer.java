@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces jars in four steps: stop, swap, refresh, start. A plug-in that is slow to stop holds back only the changes that depend on it,
- * until a later {@link #advance}. Confined to the deployer's thread.
+ * Replaces jars in four steps: stop, swap, refresh, start. A plug-in that is slow to stop does not block this thread: the swaps that
+ * depend on it wait for a later {@link #advance}. Confined to the deployer's thread.
  */
 final class Installer {
     private static final Logger LOG = LoggerFactory.getLogger(Installer.class);
@@ -53,6 +53,7 @@ final class Installer {
     private final Set<Bundle> toRefreshAgain = new HashSet<>();
 
     private Predicate<Bundle> isDeferred = bundle -> false;
+    private boolean awaitsStop;
 
     /**
      * A change of a bundle's jar.
@@ -113,6 +114,11 @@ final class Installer {
         isDeferred = which;
     }
 
+    /** Whether the last {@link #advance} has left a bundle that still has time to stop. */
+    boolean awaitsStop() {
+        return awaitsStop;
+    }
+
     boolean hasPendingStarts() {
         return !toStart.isEmpty();
     }
@@ -135,6 +141,7 @@ final class Installer {
     void advance() throws InterruptedException {
         Map<Swap, Optional<Failure>> done = new LinkedHashMap<>();
         Set<Bundle> changed = new HashSet<>();
+        awaitsStop = false;
         try {
             for (Swap swap : stopTargets()) {
                 toSwap.remove(swap.target());
@@ -179,7 +186,12 @@ final class Installer {
             return true;
         }
         resume(bundle);
-        return calls.stop(bundle, isForGood) || isStuck(bundle);
+        if (calls.stop(bundle, isForGood) || isStuck(bundle)) {
+            return true;
+        }
+        LifecycleCall call = calls.running(bundle);
+        awaitsStop |= call != null && !call.isGivenUp();
+        return false;
     }
 
     private boolean isStuck(Bundle bundle) {

@@ -73,11 +73,11 @@ final class PluginDirectory {
     }
 
     /** Applies changes once two polls have seen the same directory, so that a copy or a set of jars is complete. */
-    void poll(Origin origin) throws InterruptedException {
+    void poll(Origin origin, boolean acceptsChanges) throws InterruptedException {
         Map<String, DeployedFile.State> listing = list();
         boolean isStable = listing != null && (origin == Origin.STARTUP || listing.equals(lastListing));
         lastListing = listing;
-        if (listing != null && isStable) {
+        if (listing != null && isStable && acceptsChanges) {
             loadStore();
             isDirty |= read(listing);
         }

@@ -271,9 +271,8 @@ final class Updater {
         }
     }
 
-    /** Continues the pending swaps, and commits or rolls back the updates that are due. */
+    /** Commits or rolls back the updates that are due. */
     void check() throws InterruptedException {
-        installer.advance();
         for (ManagedBundle managed : List.copyOf(all)) {
             Bundle bundle = managed.installed();
             if (bundle == null && !hasPendingSwap(managed)) {

@@ -150,6 +150,10 @@ public final class Lifecycle implements AutoCloseable {
         Observation seen = bundle.getState() == Bundle.ACTIVE
                 ? ofStarted(name, bundle)
                 : new Observation(ofInactive(bundle, call), readiness.reports(name, null));
+        if (!Objects.equals(call, calls.last(bundle))) {
+            // a bundle that is starting or stopping looks broken
+            return observe(name, bundle);
+        }
         return new Observation(timed(new Key(bundle, name), call, seen.status()), seen.reports());
     }
 

@@ -86,6 +86,11 @@ public final class LifecycleCall {
         return age().compareTo(timeout) >= 0;
     }
 
+    /** Whether the deadline has passed, and so has the time for an interrupt to take effect. */
+    public boolean isGivenUp() {
+        return age().compareTo(timeout.plus(PATIENCE)) >= 0;
+    }
+
     /** Interrupts the call, once. The end of an external activation is reported late, when its thread may be doing something else. */
     synchronized void cancel() {
         if (cancelledNanos.isEmpty()) {

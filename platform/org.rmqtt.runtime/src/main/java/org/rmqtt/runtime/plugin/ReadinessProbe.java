@@ -25,15 +25,18 @@ final class ReadinessProbe {
     private final LifecycleCalls calls;
 
     /** For each service of a custom bundle, the question in progress, or the answer that it is ready. */
-    private final Map<ServiceReference<Readiness>, CompletableFuture<Optional<Report>>> answers =
-            new ConcurrentHashMap<>();
+    private final Map<ServiceReference<Readiness>, Question> questions = new ConcurrentHashMap<>();
+
+    /** The patience ends with the answer, or at the timeout. */
+    private record Question(CompletableFuture<Optional<Report>> answer, CompletableFuture<Boolean> patience) {}
 
     /** The answer of one service. The plug-in is null if the service has not named it. */
-    record Report(@Nullable String plugin, CompletableFuture<Void> ready, String trouble, boolean awaitsFirstCluster) {
-        boolean isPending() {
-            return !ready.isDone();
-        }
-
+    record Report(
+            @Nullable String plugin,
+            CompletableFuture<Void> ready,
+            boolean isPending,
+            String trouble,
+            boolean awaitsFirstCluster) {
         Optional<String> failure() {
             try {
                 ready.getNow(null);
@@ -89,44 +92,51 @@ final class ReadinessProbe {
             return Optional.ofNullable(context.getService(reference)).map(service -> {
                 CompletableFuture<Void> ready = service.ready().toCompletableFuture();
                 return ready.isDone()
-                        ? new Report(service.plugin(), ready, "", false)
+                        ? new Report(service.plugin(), ready, false, "", false)
                         : new Report(
                                 service.plugin(),
                                 ready,
+                                true,
                                 Objects.requireNonNull(service.trouble()),
                                 service.awaitsFirstCluster());
             });
         } catch (RuntimeException | LinkageError | StackOverflowError | AssertionError e) {
-            return Optional.of(new Report(null, CompletableFuture.failedFuture(e), "", false));
+            return Optional.of(new Report(null, CompletableFuture.failedFuture(e), false, "", false));
         }
     }
 
-    /** A service that blocks costs one thread, and delays one caller. */
+    /** A service that blocks costs one thread, and delays its callers for one second in all. */
     private Optional<Report> askOnAnotherThread(ServiceReference<Readiness> reference) {
-        CompletableFuture<Optional<Report>> fresh = new CompletableFuture<>();
-        CompletableFuture<Optional<Report>> earlier = answers.putIfAbsent(reference, fresh);
-        if (earlier == null) {
-            Thread thread = new Thread(() -> fresh.complete(ask(reference)), "rmqtt-readiness");
+        Question fresh = new Question(new CompletableFuture<>(), new CompletableFuture<>());
+        Question question = questions.putIfAbsent(reference, fresh);
+        if (question == null) {
+            question = fresh;
+            Thread thread = new Thread(
+                    () -> {
+                        fresh.answer().complete(ask(reference));
+                        fresh.patience().complete(true);
+                    },
+                    "rmqtt-readiness");
             thread.setDaemon(true);
             thread.start();
-            fresh.copy()
-                    .completeOnTimeout(Optional.empty(), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                    .join();
         }
-        CompletableFuture<Optional<Report>> answer = earlier == null ? fresh : earlier;
+        question.patience()
+                .completeOnTimeout(false, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        CompletableFuture<Optional<Report>> answer = question.answer();
         if (!answer.isDone()) {
-            return Optional.of(new Report(null, new CompletableFuture<>(), "", false));
+            return Optional.of(new Report(null, new CompletableFuture<>(), true, "", false));
         }
         Optional<Report> report = answer.join();
         if (report.isEmpty()
                 || report.get().isPending()
                 || report.get().failure().isPresent()) {
-            answers.remove(reference, answer);
+            questions.remove(reference, question);
         }
         return report;
     }
 
     void forgetUnregistered() {
-        answers.keySet().removeIf(reference -> reference.getBundle() == null);
+        questions.keySet().removeIf(reference -> reference.getBundle() == null);
     }
 }

@@ -97,9 +97,9 @@ class LifecycleTest {
         node = new TestNode(directory);
     }
 
-    private void assertOthersAreDeployed() throws IOException {
-        node.deploy("bystander", jar("bystander", 1, Other.class));
-        node.awaitStored("bystander", 1);
+    private void assertOthersAreDeployed(int version) throws IOException {
+        node.deploy("bystander", jar("bystander", version, Other.class));
+        node.awaitStored("bystander", version);
     }
 
     /** Lets a plug-in that blocks use nearly all of its time, and then return or miss the deadline. */
@@ -117,13 +117,19 @@ class LifecycleTest {
         node.awaitState(NAME, script.version(), state);
         Duration rest = Duration.ofHours(1);
         node.elapse(TestNode.DEADLINE.minus(rest));
-        assertOthersAreDeployed();
+        node.lifecycle.calls().enforceDeadlines();
+        if (script.point() != Point.STOP) {
+            assertOthersAreDeployed(1);
+        }
         assertThat(node.alarms()).isEmpty();
         if (script.behavior() == Behavior.SLOW) {
             script.released().complete(null);
         } else {
             node.elapse(
                     TestNode.DEADLINE.minus(node.plugins.observe(NAME).status().age()));
+            if (script.point() == Point.STOP) {
+                assertOthersAreDeployed(1);
+            }
         }
     }
 
@@ -139,7 +145,7 @@ class LifecycleTest {
         if (script.behavior() != Behavior.THROWING) {
             script.released().complete(null);
             node.awaitState(NAME, 1, State.READY);
-            assertThat(node.alarms()).isEmpty();
+            node.awaitAlarm("");
         }
     }
 
@@ -164,7 +170,7 @@ class LifecycleTest {
         Duration timeout = behavior.missesDeadline() ? Duration.ZERO : Duration.ofHours(1);
         Future<?> boot = source == Source.SHIPPED ? node.boot(timeout, NAME) : node.boot(timeout);
         if (behavior == Behavior.SLOW) {
-            assertOthersAreDeployed();
+            assertOthersAreDeployed(0);
             assertThat(boot).isNotDone();
         }
         play(script);
@@ -281,8 +287,7 @@ class LifecycleTest {
         play(script);
 
         node.awaitAlarm(STOP_TIMED_OUT);
-        node.deploy("bystander", jar("bystander", 2, Other.class));
-        node.awaitStored("bystander", 2);
+        assertOthersAreDeployed(2);
         assertThat(node.plugins.observe(NAME).status().state()).isEqualTo(State.STOPPING);
         script.released().complete(null);
         node.awaitStored(NAME, 2);
