@@ -171,6 +171,15 @@ groups:
           summary: "RMQTT node {{ $labels.node }} has a security plug-in that is stopped or missing"
           runbook: docs/guides/troubleshooting.md#security
 
+      - alert: RmqttSpace
+        expr: rmqtt_alarms_active{kind="space"} > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "RMQTT node {{ $labels.node }} has a nearly full store, which refuses its largest owners"
+          runbook: docs/guides/troubleshooting.md#space
+
       - alert: RmqttStorage
         expr: rmqtt_alarms_active{kind="storage"} > 0
         for: 1m

@@ -39,6 +39,7 @@ function check(name, schema, value) {
 async function call(path, method, { operationId: name, parameters, requestBody, responses }) {
   const own = { ...values, ...(/bridge|dead_letters/.test(name) && { plugin: "rmqtt-bridge-egress-mqtt" }), ...(/kick/.test(name) && { clientid: "nobody" }) };
   if (name === "delete_bridge") own.name = "unknown";
+  if (name === "delete_owned") Object.assign(own, { data: "delayed", owner_type: "client", owner: "typed" });
   const headers = { Authorization: "Bearer open", "Content-Type": "application/json" };
   if (name === "get_delayed_publish_detail") Object.assign(own, (await (await fetch(url + "/api/v1/delayed_publishs", { headers })).json()).items[0]);
   if (name === "delete_listener") own.listener = "tcp.unknown";

@@ -16,6 +16,7 @@ import { overview } from "/dashboard/pages/overview.js";
 import { plugins } from "/dashboard/pages/plugins.js";
 import { queues } from "/dashboard/pages/queues.js";
 import { rules } from "/dashboard/pages/rules.js";
+import { space } from "/dashboard/pages/space.js";
 import { subscriptions } from "/dashboard/pages/subscriptions.js";
 import { throttled } from "/dashboard/pages/throttled.js";
 import { audit, tokens } from "/dashboard/pages/tokens.js";
@@ -26,7 +27,7 @@ import { websocket } from "/dashboard/pages/websocket.js";
 const page = (title, draw, scope = "read") => ({ title, draw, scope });
 
 export const menu = [
-  { overview: page("Overview", overview), alarms: page("Alarms", alarms), throttled: page("Throttled clients", throttled) },
+  { overview: page("Overview", overview), alarms: page("Alarms", alarms), throttled: page("Throttled clients", throttled), space: page("Largest owners", space) },
   { clients: page("Clients", clients), stored: page("Stored sessions", stored), subscriptions: page("Subscriptions", subscriptions) },
   {
     topics: page("Topics", topics),

@@ -6,7 +6,7 @@ import { badge, clientLink, heading, keyed, link, missing, short, table } from "
 import { fromServer, t } from "/dashboard/words.js";
 
 const IN_STRIP = 3;
-const PAGES = { listeners: "listeners", certificate: "listeners", plugin: "plugins", security: "plugins", bridge: "bridges", queue: "queues", node: "cluster", cluster: "cluster", update: "cluster", copies: "stored" };
+const PAGES = { listeners: "listeners", certificate: "listeners", plugin: "plugins", security: "plugins", bridge: "bridges", queue: "queues", node: "cluster", cluster: "cluster", update: "cluster", copies: "stored", space: "space" };
 
 const about = (alarm, text = fromServer(alarm.text)) =>
   alarm.kind === "drops" && alarm.subject ? link(text, "client", { id: alarm.subject }) : link(text, PAGES[alarm.kind] ?? "alarms");

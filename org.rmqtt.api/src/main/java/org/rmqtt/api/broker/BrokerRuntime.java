@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ProviderType;
 import org.rmqtt.api.feed.Feed;
@@ -120,6 +121,21 @@ public interface BrokerRuntime {
             wantsMore = sink.test(found.get(passed++));
         }
         return CompletableFuture.completedFuture(passed < found.size());
+    }
+
+    /** Counts the largest owners of each shared store of this node. It scans all sessions and retained topics in the background. */
+    default CompletionStage<List<SpaceView>> space() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    /**
+     * Deletes the sessions or delayed messages that an owner has on this node, or its retained messages on all nodes. Internal sessions stay.
+     *
+     * @param offlineOnly whether the sessions of connected clients stay
+     * @param progress gets the number of deleted items after each batch; it must not block
+     */
+    default CompletionStage<Void> deleteOwned(SpaceOwner owner, boolean offlineOnly, IntConsumer progress) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
     }
 
     /** The tenants that have a session or a retained message on this node, by name. */

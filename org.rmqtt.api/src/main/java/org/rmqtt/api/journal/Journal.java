@@ -85,6 +85,16 @@ public interface Journal {
         return 0;
     }
 
+    /** The size of the storage in bytes. It is called for queued messages, and must be quick; any thread. */
+    default long usedBytes() {
+        return 0;
+    }
+
+    /** The value of {@link #usedBytes} at which there is no room; 0 if it is unknown. It must be as quick; any thread. */
+    default long limitBytes() {
+        return 0;
+    }
+
     /** Forgets every record, those not written yet included. */
     void clear();
 }

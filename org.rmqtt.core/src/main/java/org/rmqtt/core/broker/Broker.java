@@ -102,6 +102,7 @@ public final class Broker implements AutoCloseable {
     private final BroadcastNode broadcast;
     private final Passage passage = new Passage();
     private final StateMeter stateMeter = new StateMeter(this);
+    private final SpaceMonitor space;
     private volatile boolean hasBegun;
     private volatile boolean closed;
 
@@ -183,6 +184,8 @@ public final class Broker implements AutoCloseable {
         cluster.stateMachine().measureSnapshotsIn(keeper.storeSize());
         memory.state().measureWith(stateMeter);
         limits.findWithdrawalWith(cluster::isWithdrawn);
+        space = new SpaceMonitor(this);
+        memory.setSpace(space);
         limits.findSessionsWith(clientId -> routing.current().hasClient(clientId));
         loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
         connections.forEach(LoopConnections::start);
@@ -226,12 +229,17 @@ public final class Broker implements AutoCloseable {
     private void measureState() {
         if (!closed) {
             stateMeter.sample();
+            space.tick();
             SessionViews.reviewLimits(routing().full().clients().stream()
                     .map(registry::get)
                     .filter(Objects::nonNull)
                     .toList());
             loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
         }
+    }
+
+    SpaceMonitor space() {
+        return space;
     }
 
     StateMeter stateMeter() {

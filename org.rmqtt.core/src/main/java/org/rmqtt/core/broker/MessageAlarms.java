@@ -7,7 +7,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.operation.AlarmSource;
 
-/** Raises alarms for retained messages that are refused, lost or unavailable, and for messages dropped at a tenant's quota. */
+/** Raises alarms for retained messages that are refused, lost or unavailable, for messages dropped at a tenant's quota, and for nearly full stores. */
 @Component
 public final class MessageAlarms implements AlarmSource {
     private final Broker broker;
@@ -20,7 +20,11 @@ public final class MessageAlarms implements AlarmSource {
 
     @Override
     public List<Condition> conditions() {
-        return Stream.concat(broker.retained().conditions().stream(), TenantViews.conditions(broker).stream())
+        return Stream.of(
+                        broker.retained().conditions(),
+                        TenantViews.conditions(broker),
+                        broker.space().conditions())
+                .flatMap(List::stream)
                 .toList();
     }
 }

@@ -63,11 +63,20 @@ public final class MqttComponent {
         @Takes
         boolean mqueue__store__qos0() default true;
 
+        /** How many bytes a session may queue. */
+        @AttributeDefinition(
+                name = "Maximum size of a session's queue",
+                description =
+                        "A client's queue is full when its topics and payloads reach this size, in memory or on disk."
+                                + " Messages in flight do not count. 0 means no limit.")
+        @Takes(value = Takes.Form.SIZE, from = "0", to = "1000000GB")
+        String max__mqueue__bytes() default "0";
+
         /** What a full session does. */
         @AttributeDefinition(
                 name = "When a session's queue is full",
                 description =
-                        "What happens to a QoS 1 or 2 message for a session that has `max_mqueue_len` messages queued."
+                        "What happens to a QoS 1 or 2 message for a session that has reached `max_mqueue_len` or `max_mqueue_bytes`."
                                 + " `drop_oldest` drops the oldest message. `reject` refuses the publisher with 0x97 (Quota exceeded),"
                                 + " or pauses an MQTT 3 publisher.")
         @Takes(words = {"drop_oldest", "reject"})
@@ -119,6 +128,7 @@ public final class MqttComponent {
             broker.memory().setLimit(MemoryBudget.heapShare(broker.env(), config.max__memory__percent()));
             broker.memory().state().setPercent(config.max__state__percent());
             broker.limits().setMaxSessions(config.max__sessions());
+            broker.registry().setMaxQueueBytes(ConfigValues.parseSize(config.max__mqueue__bytes()));
             broker.registry().setStoresQos0(config.mqueue__store__qos0());
             broker.registry()
                     .setWhenFull(WhenFull.valueOf(config.mqueue__when__full().toUpperCase(Locale.ROOT)));

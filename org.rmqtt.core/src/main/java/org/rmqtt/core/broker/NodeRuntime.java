@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -20,6 +21,8 @@ import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.broker.SpaceOwner;
+import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.StreamView;
 import org.rmqtt.api.broker.TenantView;
 import org.rmqtt.api.broker.UpdateView;
@@ -256,6 +259,16 @@ final class NodeRuntime implements BrokerRuntime {
         return TenantViews.of(broker);
     }
 
+    @Override
+    public CompletionStage<List<SpaceView>> space() {
+        return broker.space().count();
+    }
+
+    @Override
+    public CompletionStage<Void> deleteOwned(SpaceOwner owner, boolean offlineOnly, IntConsumer progress) {
+        return new SpaceDeletion(broker, owner, progress).start(offlineOnly);
+    }
+
     private List<RetainedSlot> retainedPage(String filter, int offset, long limit) {
         return RetainedPage.of(broker.retained(), filter, broker.env().currentTimeMillis(), offset, limit);
     }
@@ -408,7 +421,7 @@ final class NodeRuntime implements BrokerRuntime {
         return broker.services().throttled().list();
     }
 
-    private Message empty(String topic) {
+    Message empty(String topic) {
         return new Message(
                 topic,
                 new byte[0],

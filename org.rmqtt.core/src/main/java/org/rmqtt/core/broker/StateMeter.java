@@ -70,6 +70,7 @@ final class StateMeter implements StateBudget.Usage {
                         + (long) journal.payloads().size() * StateWeight.SHARED_PAYLOAD
                         + journal.indexBytes();
         node.setIndexFull(isIndexFull());
+        memory.state().sampleFill();
         long before = memory.limit();
         memory.state().resizeMessageBudget();
         if (memory.limit() < before && memory.isTight()) {

@@ -4,7 +4,7 @@ package org.rmqtt.core.capacity;
 public enum Capacity {
     /** It has room. */
     AVAILABLE,
-    /** It is chosen only if there is no alternative: a queue that would drop a message, or a storage that was full a moment ago. */
+    /** It is chosen only if there is no alternative: a queue that would drop a message, or a storage that is in its last tenth or was full a moment ago. */
     SATURATED,
     /** All nodes reject its publishers. It still stores the messages in flight, and can be drained. */
     FULL,

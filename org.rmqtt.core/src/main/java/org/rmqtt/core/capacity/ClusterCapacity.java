@@ -24,6 +24,11 @@ public record ClusterCapacity(long ownNode, Map<Long, Capacity> nodes, int minRe
         return isAvailable() ? Capacity.AVAILABLE : nodes.getOrDefault(node, Capacity.AVAILABLE);
     }
 
+    /** Whether another node reports that its storage is full, or nearly so. */
+    public boolean isPeerInReserve(long node) {
+        return node != ownNode && (of(node) == Capacity.SATURATED || of(node) == Capacity.FULL);
+    }
+
     /** Whether full nodes leave fewer than {@code min_replicas} with space, so that nothing new can be persisted. */
     public boolean isExhausted() {
         return countWithSpace(node -> true) < Math.min(minReplicas, nodes.size());

@@ -2,6 +2,7 @@ package org.rmqtt.core.client;
 
 import java.util.Objects;
 import java.util.Optional;
+import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.Negotiated;
@@ -32,6 +33,8 @@ import org.rmqtt.core.session.LastConnects;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionServices;
+import org.rmqtt.core.space.Owners;
+import org.rmqtt.core.space.SpaceGuard;
 import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
@@ -416,6 +419,13 @@ final class ConnectFlow {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "not enough memory for the will message"));
             return;
         }
+        if (isLargeOwner()) {
+            client.memory().notices().stateRefused(Counter.CONNECT_REFUSED_MEMORY, info.clientId());
+            refuse(new Refusal(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "the memory limit is near, and this user or address has more than a tenth of it"));
+            return;
+        }
         accepted = ConnAckProperties.of(
                 connect,
                 info,
@@ -439,6 +449,15 @@ final class ConnectFlow {
             client.memory().notices().stateRefused(Counter.CONNECT_REFUSED_MEMORY, info.clientId());
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the memory limit for client state is reached"));
         }
+    }
+
+    /** A large owner gets no new session, but can connect to those that it has. */
+    private boolean isLargeOwner() {
+        SpaceGuard space = client.memory().space();
+        return !connection.info().isInner()
+                && !contexts.limits().hasSession(info.clientId())
+                && (space.refuses(SpaceView.Store.STATE, () -> Owners.of(info))
+                        || (will != null && space.refuses(SpaceView.Store.WILLS, () -> Owners.of(info))));
     }
 
     private boolean belongsOnAnotherNode() {

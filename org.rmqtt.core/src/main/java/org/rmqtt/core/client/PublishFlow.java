@@ -359,7 +359,10 @@ final class PublishFlow {
             session.unreleased().add(packetId);
         }
         if (delaySeconds == NOW) {
-            routing.route(message, qos, packetId);
+            routing.route(
+                    !v5 && context.exceedsRetainedShare(message) ? context.withoutRetaining(message) : message,
+                    qos,
+                    packetId);
         } else {
             new DelayedPublishes(client, routing).publish(message, qos, packetId, delaySeconds);
         }

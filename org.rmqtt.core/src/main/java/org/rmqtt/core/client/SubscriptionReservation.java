@@ -6,6 +6,7 @@ import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionSpace;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InnerIds;
 
@@ -26,13 +27,16 @@ final class SubscriptionReservation {
         for (Command.Filter each : wanted) {
             all += StateWeight.newSubscription(each.filter().text());
         }
-        if (reserve(all)) {
+        int allowed = SessionSpace.allowedSubscriptions(session);
+        if (allowed >= wanted.size() && reserve(all)) {
             return;
         }
         for (int i = 0; i < wanted.size(); i++) {
             Command.Filter each = wanted.get(i);
             if (!session.context().delivery().has(session, each.filter())
-                    && !reserve(StateWeight.newSubscription(each.filter().text()))) {
+                    && (allowed-- <= 0
+                            || !reserve(
+                                    StateWeight.newSubscription(each.filter().text())))) {
                 refused.set(i);
                 session.context().counters().add(Counter.SUBSCRIBE_ERROR);
                 memory.notices().stateRefused(Counter.SUBSCRIBE_REFUSED_MEMORY, session.clientId());

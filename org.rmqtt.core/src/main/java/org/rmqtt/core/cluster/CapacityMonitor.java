@@ -50,7 +50,9 @@ final class CapacityMonitor {
 
     /** With each heartbeat: renews this node's report, and expires those of others. */
     void tick() {
-        if (own != Capacity.AVAILABLE || journal.isStorageFull()) {
+        if (own != Capacity.AVAILABLE
+                || journal.isStorageFull()
+                || journal.usage().isInReserve()) {
             sampleSoon();
         }
         refresh();

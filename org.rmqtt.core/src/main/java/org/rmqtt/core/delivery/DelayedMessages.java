@@ -1,7 +1,9 @@
 package org.rmqtt.core.delivery;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -13,17 +15,23 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.DelayedView;
+import org.rmqtt.api.broker.SpaceOwner;
+import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.space.Owners;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -172,6 +180,61 @@ public final class DelayedMessages {
         return count.get();
     }
 
+    /** After failures, one node may have to hold the delayed messages of all. */
+    private int parts() {
+        return replicas == null || !replicas.isOn() ? 1 : Math.max(MIN_CLUSTER_PARTS, replicas.nodes());
+    }
+
+    private long memoryLimit() {
+        return Math.max(1, (budget.held(Holder.DELAYED) + budget.free()) / (parts() + 1));
+    }
+
+    /** What the maximum number of messages would weigh at their present average. */
+    private long countLimit() {
+        int messages = count();
+        return messages == 0 ? Long.MAX_VALUE : (long) ((double) budget.held(Holder.DELAYED) * max / messages);
+    }
+
+    private boolean isCountNearer() {
+        return countLimit() < memoryLimit();
+    }
+
+    /** The messages in relation to the nearer of their two limits. */
+    public StoreUsage usage() {
+        return new StoreUsage(budget.held(Holder.DELAYED), Math.min(memoryLimit(), countLimit()));
+    }
+
+    /** A message's part of that. */
+    public ToLongFunction<Message> weigher() {
+        long average = budget.held(Holder.DELAYED) / Math.max(1, count());
+        return isCountNearer() ? message -> average : message -> PLACE + Weight.of(message);
+    }
+
+    /** Deletes the messages of some origins, apart from those that are moving to their replicas; completes with their number. */
+    public CompletionStage<Integer> delete(Set<Origin> origins) {
+        CompletableFuture<Integer> done = new CompletableFuture<>();
+        loop.execute(() -> {
+            List<Waiting> found = new ArrayList<>();
+            Stream.of(local, adopted)
+                    .forEach(queue ->
+                            queue.removeIf(each -> origins.contains(each.message.origin()) && found.add(each)));
+            discard(found.iterator(), () -> done.complete(found.size()));
+        });
+        return done;
+    }
+
+    private void discard(Iterator<Waiting> rest, Runnable done) {
+        if (!rest.hasNext()) {
+            done.run();
+        } else if (passage.enter(() -> loop.execute(() -> discard(rest, done)))) {
+            Waiting next = rest.next();
+            unreplicated.addAndGet(next.adopter == null ? -1 : 0);
+            uncount(next.message);
+            forget(next);
+            paced.execute(() -> discard(rest, done));
+        }
+    }
+
     /** Those that wait, in no order. */
     public CompletionStage<List<DelayedView>> views() {
         return CompletableFuture.supplyAsync(
@@ -196,13 +259,13 @@ public final class DelayedMessages {
      */
     public Outcome add(Message message, long delaySeconds, Runnable withIt, Runnable whenStored) {
         int weight = PLACE + Weight.of(message);
-        // after failures, one node may have to hold the delayed messages of all
-        int parts = replicas == null || !replicas.isOn() ? 1 : Math.max(MIN_CLUSTER_PARTS, replicas.nodes());
-        if (!budget.admits(parts * budget.held(Holder.DELAYED), weight, 1)) {
+        boolean isLargeOwner = budget.space()
+                .refuses(SpaceView.Store.DELAYED, () -> Owners.of(SpaceOwner.Data.DELAYED, message.origin()));
+        if (!budget.admits(parts() * budget.held(Holder.DELAYED), weight, 1) || (isLargeOwner && !isCountNearer())) {
             budget.notices().notDelayed(message.origin().clientId());
             return immediate ? Outcome.PUBLISH_NOW : Outcome.REFUSED;
         }
-        if (count.incrementAndGet() > max) {
+        if (count.incrementAndGet() > max || isLargeOwner) {
             count.decrementAndGet();
             return immediate ? Outcome.PUBLISH_NOW : Outcome.REFUSED;
         }

@@ -137,6 +137,16 @@ public final class JournalAttachment implements Journal {
     }
 
     @Override
+    public long usedBytes() {
+        return journal.usedBytes();
+    }
+
+    @Override
+    public long limitBytes() {
+        return journal.limitBytes();
+    }
+
+    @Override
     public long append(JournalRecord record) {
         changed();
         records.increment();

@@ -272,4 +272,14 @@ public final class JournalSwitch implements Journal {
     public long indexBytes() {
         return target.indexBytes();
     }
+
+    @Override
+    public long usedBytes() {
+        return target.usedBytes();
+    }
+
+    @Override
+    public long limitBytes() {
+        return target.limitBytes();
+    }
 }

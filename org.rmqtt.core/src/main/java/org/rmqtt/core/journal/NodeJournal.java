@@ -3,7 +3,9 @@ package org.rmqtt.core.journal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.env.Environment;
 
 /** Which journal this node has at present, and whether its inboxes are replicated. Thread-safe. */
@@ -111,6 +113,12 @@ public final class NodeJournal {
         return current != null && current.isUnwritable();
     }
 
+    /** How full the journal is. */
+    public StoreUsage usage() {
+        Journal current = journal;
+        return current == null ? StoreUsage.UNLIMITED : new StoreUsage(current.usedBytes(), current.limitBytes());
+    }
+
     /** The capacity of the storages of all nodes. */
     public ClusterCapacity clusterCapacity() {
         return clusterCapacity;
@@ -128,7 +136,11 @@ public final class NodeJournal {
 
     void written() {
         JournalAttachment current = journal;
-        if (isReplicated && current != null && !current.trouble().isEmpty()) {
+        if (isReplicated
+                && current != null
+                && (!current.trouble().isEmpty()
+                        || (usage().isInReserve()
+                                && clusterCapacity.of(clusterCapacity.ownNode()) == Capacity.AVAILABLE))) {
             fullListener.run();
         }
     }

@@ -32,7 +32,7 @@ public final class StorageProbe {
         JournalAttachment journal = node.current();
         if (journal == null || !journal.isUnwritable()) {
             write = null;
-            return now - cooldownEndNanos < 0 ? Capacity.SATURATED : Capacity.AVAILABLE;
+            return now - cooldownEndNanos < 0 || node.usage().isInReserve() ? Capacity.SATURATED : Capacity.AVAILABLE;
         }
         if (write == null || write.isDone()) {
             CompletableFuture<Void> next = new CompletableFuture<>();

@@ -4,7 +4,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.space.SpaceGuard;
 
 /**
  * The part of the heap that messages may take, and what they take of it. Any thread.
@@ -35,6 +37,7 @@ public final class MemoryBudget {
     private final MemoryNotices notices;
     private final StateBudget state;
     private volatile long configuredLimit;
+    private volatile SpaceGuard space = SpaceGuard.NONE;
 
     /** What the client state leaves. Guarded by this. */
     private long cap = Long.MAX_VALUE;
@@ -87,6 +90,22 @@ public final class MemoryBudget {
     /** The budget of sessions, subscriptions and connections, which shares the heap with this one. */
     public StateBudget state() {
         return state;
+    }
+
+    /** Decides who may use the last tenth of a store. */
+    public SpaceGuard space() {
+        return space;
+    }
+
+    /** Sets that. */
+    public void setSpace(SpaceGuard guard) {
+        space = guard;
+    }
+
+    /** The wills in relation to what {@link #admitsWill} allows. */
+    public StoreUsage willUsage() {
+        long wills = held(Holder.WILLS);
+        return new StoreUsage(wills, Math.max(limit / PART, (wills + free()) / 2));
     }
 
     /** How many bytes messages may take. */

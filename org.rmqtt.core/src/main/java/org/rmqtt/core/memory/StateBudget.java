@@ -2,6 +2,7 @@ package org.rmqtt.core.memory;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import org.rmqtt.core.capacity.StoreUsage;
 
 /**
  * The part of the heap that client state may use: sessions, subscriptions, wills, connections and the index of persisted messages.
@@ -36,6 +37,7 @@ public final class StateBudget {
     private final AtomicLong reserved = new AtomicLong();
     private final AtomicLong failoverBytes = new AtomicLong();
     private volatile int percent = DEFAULT_PERCENT;
+    private volatile StoreUsage sampledFill = StoreUsage.UNLIMITED;
     private volatile Usage usage = new Usage() {};
 
     /** What is measured elsewhere, in bytes. Every method is quick, and may be called on any thread. */
@@ -133,6 +135,21 @@ public final class StateBudget {
     private long limit(PeerLimit peers) {
         long own = ownLimit();
         return Math.min(own, Math.min(own, peers.capacity()) + local());
+    }
+
+    /** The state in relation to the limit in force. */
+    public StoreUsage fill() {
+        return new StoreUsage(used(), Math.max(1, limit()));
+    }
+
+    /** The same as of the last second, which is cheap enough to read for each queued message. */
+    public StoreUsage sampledFill() {
+        return sampledFill;
+    }
+
+    /** Updates that. */
+    public void sampleFill() {
+        sampledFill = fill();
     }
 
     /** The most replicated state that this node can hold beside its own; at least 1. */

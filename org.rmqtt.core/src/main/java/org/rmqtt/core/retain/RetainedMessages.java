@@ -21,6 +21,7 @@ import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.topic.TopicIndex;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
@@ -837,6 +838,16 @@ public final class RetainedMessages {
     /** How many messages are kept. */
     public int count() {
         return trie.count();
+    }
+
+    /** How full the memory for the index is; never waits. */
+    public StoreUsage indexUsage() {
+        return payloads.usage();
+    }
+
+    /** Who has published the messages. */
+    public RetainedOwners owners() {
+        return new RetainedOwners(this, trie, payloads.target() != null);
     }
 
     /** What a tenant retains. */

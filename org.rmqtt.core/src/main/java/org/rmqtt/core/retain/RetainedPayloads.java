@@ -7,6 +7,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
@@ -131,6 +132,14 @@ final class RetainedPayloads {
         evictDownTo(resident.get() - index - weight);
         // the payload is in memory only until it is written
         return admits(index + weight) || (!hasTooManyUnwritten() && admits(index));
+    }
+
+    /** What cannot be evicted, in relation to what {@link #admits} allows; any thread. */
+    StoreUsage usage() {
+        long held = budget.held(Holder.RETAINED);
+        return new StoreUsage(
+                Math.max(0, held - (target() == null ? 0 : resident.get())),
+                Math.max(1, (held + budget.free()) / (TIMES_FREE + 1) * TIMES_FREE));
     }
 
     /** Whether a replica fits into the slightly larger share that only replicas may use. */

@@ -1,8 +1,10 @@
 package org.rmqtt.core.retain;
 
+import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.space.Owners;
 
 /**
  * A topic's entry in the index of retained messages: all that is needed to match, expire, replicate and find its message without
@@ -30,6 +32,11 @@ public final class RetainedSlot {
     /** The number of the journal record, or 0. */
     long record;
 
+    /** The {@linkplain Owners#hash hashes} of its owners, whose names only the message has. A census reads them without the lock. */
+    int clientHash;
+
+    int accountHash;
+
     boolean isInCacheQueue;
 
     /** Whether it was recovered so late that its removal may be forgotten by now: other nodes are not told of it. */
@@ -50,6 +57,12 @@ public final class RetainedSlot {
 
     /** The message is written first, so a reader that finds it never uses the other fields while they change. */
     void set(Message next) {
+        Message previous = message;
+        if (previous == null || !previous.origin().equals(next.origin())) {
+            Owners owners = Owners.of(SpaceOwner.Data.RETAINED, next.origin());
+            clientHash = Owners.hash(owners.client());
+            accountHash = Owners.hash(owners.account());
+        }
         message = next;
         number = next.number();
         createdMillis = next.createdMillis();

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.capacity.ReportedCapacity;
@@ -64,6 +65,15 @@ public final class RoutingTable implements StateObserver {
     private long entryBytes;
 
     private volatile long weight;
+
+    /** The part of {@link #entryBytes} that is not for subscriptions, and the number and text length of those. The applier's. */
+    private long clientBytes;
+
+    private int routeCount;
+    private long routeCharacters;
+
+    /** The heap of all subscriptions, divided by their {@link CommandCost}. */
+    private volatile double bytesPerCost;
     /** The routes of ended sessions that are still in the tree. They count towards the weight, which bounds them. */
     private final Queue<Subscription> staleRoutes = new ArrayDeque<>();
 
@@ -137,6 +147,13 @@ public final class RoutingTable implements StateObserver {
 
     private void publishWeight() {
         weight = entryBytes + (long) tree.paths() * StateWeight.FILTER_LEVEL;
+        bytesPerCost =
+                (double) (weight - clientBytes) / Math.max(1, CommandCost.ofFilters(routeCount, routeCharacters));
+    }
+
+    /** A client's part of the {@link #weight}. Filters share their levels, so subscriptions count by number and length. Any thread. */
+    public long weightOf(ClientRecord client) {
+        return recordWeight(client) + (long) (client.subscriptionCost() * bytesPerCost);
     }
 
     /** The heap that the state and this table are charged, as of the last command; any thread. */
@@ -330,19 +347,30 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void changed(ClientRecord client) {
         homes.put(client.clientId(), nodeOf(client));
-        int bytes = StateWeight.client(
-                client.clientId(), client.expirySeconds() > 0, client.will() == null ? 0 : Weight.of(client.will()));
+        chargeRecord(client, recordWeight(client));
+    }
+
+    private void chargeRecord(ClientRecord client, int bytes) {
+        int added = bytes - client.exchangeWeight(bytes);
+        entryBytes += added;
+        clientBytes += added;
+    }
+
+    private static int recordWeight(ClientRecord client) {
+        Will will = client.will();
+        int bytes =
+                StateWeight.client(client.clientId(), client.expirySeconds() > 0, will == null ? 0 : Weight.of(will));
         bytes += StateWeight.lastConnect(client.lastConnect().size());
         if (client.expirySeconds() > 0 && client.epoch() < BrokerState.FIRST_STANDALONE_INDEX) {
             bytes += StateWeight.REPLICATED_SESSION;
         }
-        entryBytes += bytes - client.exchangeWeight(bytes);
+        return bytes;
     }
 
     @Override
     public void removed(ClientRecord client, Removal why) {
         homes.remove(client.clientId());
-        entryBytes -= client.exchangeWeight(0);
+        chargeRecord(client, 0);
     }
 
     /**
@@ -381,7 +409,7 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void subscribed(ClientRecord client, Subscription subscription) {
         full.subscribed(client, subscription);
-        entryBytes += StateWeight.subscription(subscription.text());
+        chargeRoute(subscription.text(), 1);
         String filter = subscription.matched();
         FilterRoutes known = subscription.isShared()
                 ? enterShared(client, subscription, filter)
@@ -515,7 +543,13 @@ public final class RoutingTable implements StateObserver {
             local.leave();
         }
         subscription.setRoute(null);
-        entryBytes -= StateWeight.subscription(subscription.text());
+        chargeRoute(subscription.text(), -1);
+    }
+
+    private void chargeRoute(String text, int change) {
+        entryBytes += (long) change * StateWeight.subscription(text);
+        routeCount += change;
+        routeCharacters += (long) change * text.length();
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The messages that wait for the client of a session, bounded in number. If memory is short, only the first and the newest ones are in it,
+ * The messages that wait for the client of a session, bounded in number and size. If memory is short, only the first and the newest ones are in it,
  * and the journal has the others until the client comes to them. What the journal does not have is dropped then, the oldest first.
  * A full queue drops a new QoS 0 message; for QoS 1 and 2 it drops its oldest QoS 0 message, or else its oldest one, unless it has a {@link QueueLimit}.
  * Confined to the session's loop.
@@ -32,6 +32,9 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** For each one that comes, so many go to the journal: a whole group at once would hold up the other clients of the loop. */
     private static final int LEFT_AT_ONCE = 2;
+
+    /** A queue that is far above its byte limit shrinks by so many messages for each new one. */
+    private static final int MAX_DROPS_AT_ONCE = 1024;
 
     private final Outbound outbound;
     private final boolean isForJournal;
@@ -52,6 +55,9 @@ final class ClientQueue implements Iterable<Queued> {
         /** Of those that have been left to the journal; for a feed, what it had from the start does not count. */
         long bytes;
 
+        /** The average size of the recovered messages, if {@link #bytes} leaves them out. */
+        long uncountedAverage;
+
         /** What comes next when something has been read. */
         Runnable whenRead;
 
@@ -66,6 +72,11 @@ final class ClientQueue implements Iterable<Queued> {
             if (next != null) {
                 next.run();
             }
+        }
+
+        /** {@link #bytes} includes the messages that were dropped during a read, until that ends. */
+        long averageBytes() {
+            return bytes / Math.max(1, shelf.size() + (reading == null ? 0 : reading.count));
         }
 
         /** How many are not in memory. */
@@ -129,6 +140,17 @@ final class ClientQueue implements Iterable<Queued> {
         return near.bytes() + (far == null ? 0 : far.bytes + far.late.bytes());
     }
 
+    /** The same without QoS 0 messages, and with all that were recovered. */
+    long storedBytes() {
+        long first = near.bytes() - near.qos0Bytes();
+        return far == null
+                ? first
+                : first
+                        + Math.max(far.bytes, far.uncountedAverage * far.unread())
+                        + far.late.bytes()
+                        - far.late.qos0Bytes();
+    }
+
     /** The oldest message, which stays; null if there is none, or if it is to be read first. */
     Queued peek() {
         if (near.isEmpty() && far != null && far.unread() == 0 && far.reading == null) {
@@ -158,10 +180,11 @@ final class ClientQueue implements Iterable<Queued> {
     /** Takes in a message; false if it is dropped. */
     boolean add(Queued entry) {
         if (limitedSize()
-                        - (entry.stored() == null
-                                ? 0
-                                : outbound.inflightMessages().unusedWindow())
-                >= outbound.maxQueued()) {
+                                - (entry.stored() == null
+                                        ? 0
+                                        : outbound.inflightMessages().unusedWindow())
+                        >= outbound.maxQueued()
+                || isAtByteLimit()) {
             if (entry.isBestEffort() || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
                 return false;
@@ -170,7 +193,10 @@ final class ClientQueue implements Iterable<Queued> {
                 return false;
             }
             if (!outbound.capacity().rejectsWhenFull()) {
-                dropOldest();
+                int dropped = 0;
+                do {
+                    dropOldest();
+                } while (++dropped < MAX_DROPS_AT_ONCE && isAtByteLimit());
             }
         }
         if (!hasMemoryFor(entry)) {
@@ -179,6 +205,13 @@ final class ClientQueue implements Iterable<Queued> {
         }
         put(entry);
         return true;
+    }
+
+    /** As in Mosquitto, the last message may exceed the limit, so no message is too large for an empty queue. */
+    boolean isAtByteLimit() {
+        long max = outbound.capacity().maxBytes();
+        return max > 0
+                && near.bytes() + (far == null ? 0 : far.averageBytes() * far.unread() + far.late.bytes()) >= max;
     }
 
     private boolean hasMemoryFor(Queued entry) {
@@ -209,6 +242,7 @@ final class ClientQueue implements Iterable<Queued> {
     void put(EvictedQueue shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
         far.bytes = outbound.queuePolicy().countsRecovered() ? shelf.recoveredBytes() : 0;
+        far.uncountedAverage = (shelf.recoveredBytes() - far.bytes) / Math.max(1, shelf.size());
     }
 
     /** An earlier process may have had another bound. */
@@ -235,7 +269,7 @@ final class ClientQueue implements Iterable<Queued> {
         } else if (far.reading == null && outbound.asksForDropped() && read()) {
             far.reading.dropped++;
         } else {
-            far.bytes -= far.bytes / far.unread();
+            far.bytes -= far.averageBytes();
             far.shelf.drop(1);
             outbound.droppedUnread(1);
         }

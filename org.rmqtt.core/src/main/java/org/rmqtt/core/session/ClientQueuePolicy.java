@@ -48,7 +48,11 @@ final class ClientQueuePolicy implements QueuePolicy {
         // QoS 0 messages block no publisher
         int messages = session.outbound().queue().acknowledgedSize();
         QueueCapacity capacity = session.outbound().capacity();
-        return messages == 0 ? 0 : Math.max((double) messages / capacity.maxMessages(), capacity.quotaUsage());
+        long maxBytes = capacity.maxBytes();
+        double bytes = maxBytes == 0 ? 0 : (double) session.outbound().queue().storedBytes() / maxBytes;
+        return messages == 0
+                ? 0
+                : Math.max((double) messages / capacity.maxMessages(), Math.max(bytes, capacity.quotaUsage()));
     }
 
     @Override

@@ -10,6 +10,8 @@ import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.space.Owners;
+import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.LastConnect;
 import org.rmqtt.wire.LastConnectProto;
@@ -38,6 +40,11 @@ public final class LastConnects {
             proto.setAddress(ByteString.copyFrom(remote.getAddress().getAddress()));
         }
         return LastConnect.of(proto.build());
+    }
+
+    /** The owners of a session of any node. Without a stored CONNECT it has no account. */
+    public static Owners owners(ClientRecord record) {
+        return Owners.of(client(record.clientId(), record.lastConnect().proto()));
     }
 
     /** The client of a stored CONNECT, with the default listener settings. It must not be used to authorize a client's request. */

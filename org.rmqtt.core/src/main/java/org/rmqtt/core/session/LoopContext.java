@@ -1,5 +1,7 @@
 package org.rmqtt.core.session;
 
+import org.rmqtt.api.broker.SpaceOwner;
+import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
@@ -8,8 +10,10 @@ import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.LoopInboxes;
+import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainRefusal;
+import org.rmqtt.core.space.Owners;
 
 /** What the sessions and connections of one loop share. Confined to the loop. */
 public final class LoopContext {
@@ -43,6 +47,11 @@ public final class LoopContext {
     /** Routes the messages of this loop. */
     public LoopDelivery delivery() {
         return delivery;
+    }
+
+    /** Runs a task of a bulk job on this loop, within its work budget; any thread. */
+    public void executePaced(Runnable task) {
+        loop.execute(() -> delivery.paced().execute(task));
     }
 
     /** What this loop counts. */
@@ -90,7 +99,7 @@ public final class LoopContext {
         if (!message.retain()) {
             return message;
         }
-        RetainRefusal refusal = services.retained().isAvailable() ? RetainedQuota.refusalOf(services, message) : null;
+        RetainRefusal refusal = services.retained().isAvailable() ? quotaRefusal(message) : null;
         if (refusal == null) {
             services.retained().accept(message);
             return message;
@@ -101,12 +110,51 @@ public final class LoopContext {
         return replaces ? message : RetainedQuota.notRetained(message);
     }
 
+    /** A QoS 1 or 2 message of a large owner is refused at its admission or not at all, because it may be acknowledged by now. */
+    private RetainRefusal quotaRefusal(Message message) {
+        if (message.qos() == QoS.AT_MOST_ONCE && exceedsRetainedShare(message)) {
+            return RetainRefusal.MEMORY;
+        }
+        if (message.qos() == QoS.AT_MOST_ONCE && refusesTopic(SpaceView.Store.JOURNAL, message)) {
+            return RetainRefusal.STORAGE;
+        }
+        return RetainedQuota.refusalOf(services, message);
+    }
+
+    /** A large owner may still replace its messages: a refusal would delete the outdated one. */
+    private boolean refusesTopic(SpaceView.Store store, Message message) {
+        return message.retain()
+                && message.payload().length > 0
+                && isRefused(store, SpaceOwner.Data.RETAINED, message)
+                && services.retained().slot(message.topic()) == null;
+    }
+
+    private boolean isRefused(SpaceView.Store store, SpaceOwner.Data data, Message message) {
+        return delivery.memory().budget().space().refuses(store, () -> Owners.of(data, message.origin()));
+    }
+
+    private boolean isAnyJournalNearlyFull() {
+        NodeJournal journal = delivery.persistence().journal().node();
+        return journal.usage().isNearReserve() || !journal.clusterCapacity().isAvailable();
+    }
+
+    /** Whether a message would add a topic to the last tenth of the retained index, for a large owner. */
+    public boolean exceedsRetainedShare(Message message) {
+        return refusesTopic(SpaceView.Store.RETAINED, message);
+    }
+
+    /** Reports such a message of a publisher that cannot be told, and returns it as it is delivered. */
+    public Message withoutRetaining(Message message) {
+        services.retained().incidents().refused(RetainRefusal.MEMORY, message);
+        return RetainedQuota.notRetained(message);
+    }
+
     /** Why a message with RETAIN would not be retained now, or null. */
     public RetainRefusal retainRefusal(Message message) {
         if (!services.retained().isAvailable()) {
             return null;
         }
-        RetainRefusal refusal = RetainedQuota.refusalOf(services, message);
+        RetainRefusal refusal = exceedsRetainedShare(message) ? RetainRefusal.MEMORY : quotaRefusal(message);
         return refusal == null ? services.retained().refusalOf(message) : refusal;
     }
 
@@ -115,11 +163,16 @@ public final class LoopContext {
         if (message.qos() == QoS.AT_MOST_ONCE) {
             return null;
         }
+        if (isDelayed
+                ? isRefused(SpaceView.Store.JOURNAL, SpaceOwner.Data.DELAYED, message)
+                : refusesTopic(SpaceView.Store.JOURNAL, message)) {
+            return Rejection.LARGE_OWNER;
+        }
         boolean isDeletion = !isDelayed && message.retain() && message.payload().length == 0;
         Rejection rejection = delivery().rejection(message.topic(), isDelayed || (message.retain() && !isDeletion));
         // a queue may have room when a delayed message is due, and a deletion frees storage
         boolean isExempt = rejection == Rejection.QUEUE_FULL
-                ? isDelayed
+                ? isDelayed && !isAnyJournalNearlyFull()
                 : rejection != null && isDeletion && services().retained().current(message.topic()) != null;
         return isExempt ? null : rejection;
     }

@@ -40,6 +40,13 @@ final class QueueCapacity {
         return maxMessages;
     }
 
+    /** 0 for no limit. A feed applies its own. */
+    long maxBytes() {
+        return session.outbound().isFeed()
+                ? 0
+                : session.context().services().registry().maxQueueBytes();
+    }
+
     void setMaxMessages(int messages) {
         maxMessages = messages;
     }
@@ -63,7 +70,10 @@ final class QueueCapacity {
     /** A message has been added to the queue. */
     void queued(Queued entry) {
         updateQuota();
-        if (entry.share() != null && session.outbound().queued() >= maxMessages && policy().redirectsWhenFull()) {
+        if (entry.share() != null
+                && (session.outbound().queued() >= maxMessages
+                        || session.outbound().queue().isAtByteLimit())
+                && policy().redirectsWhenFull()) {
             overflow().markFull(entry.share().filter());
         }
     }
@@ -107,7 +117,10 @@ final class QueueCapacity {
 
     private void updateLimit() {
         if (limit == null
-                && ((rejectsWhenFull() && policy().usage() > 0) || session.rejectsPublishers() || feedsFullNode())) {
+                && ((rejectsWhenFull() && policy().usage() > 0)
+                        || session.rejectsPublishers()
+                        || feedsFullNode()
+                        || SessionSpace.isQueueTooLarge(session))) {
             limit = new QueueLimit(session.outbound());
         }
         if (limit != null) {

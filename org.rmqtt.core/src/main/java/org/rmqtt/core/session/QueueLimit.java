@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one session {@link Capacity#FULL}: at its limit with the policy {@link WhenFull#REJECT}, or while it feeds a full node. It
+ * Makes one session {@link Capacity#FULL}: at its limit with the policy {@link WhenFull#REJECT}, while it feeds a full node, or by {@link SessionSpace}. It
  * commits the {@link FullMarker}, by which every node rejects publishers. The messages that are in flight by then are queued above the limit.
  * Confined to the session's loop.
  */
@@ -36,6 +36,7 @@ final class QueueLimit {
 
     private boolean isSubmitted;
     private boolean isLogged;
+    private boolean isMarkedAsLarge;
 
     QueueLimit(Outbound outbound) {
         this.outbound = outbound;
@@ -49,15 +50,19 @@ final class QueueLimit {
     /** Adds or removes the marker if the queue has reached or left its limit. */
     void update() {
         WhenFull policy = isLink ? WhenFull.DROP_OLDEST : outbound.queuePolicy().whenFull();
-        if (isSubmitted
-                || policy == null
-                || session().isEnded()
-                || session().residence().isRecovering()) {
+        if (isSubmitted || session().isEnded() || session().residence().isRecovering()) {
             return;
         }
         boolean isNoted = session().rejectsPublishers();
-        boolean isFull = (policy == WhenFull.REJECT && (isNoted ? usage() > RESUME : usage() >= 1))
-                || outbound.capacity().feedsFullNode();
+        boolean isLarge = SessionSpace.isQueueTooLarge(session());
+        isMarkedAsLarge = isLarge || (isNoted && isMarkedAsLarge);
+        if (policy == null && !isMarkedAsLarge) {
+            // only the plug-in of the feed knows its other limits
+            return;
+        }
+        boolean isFull = isLarge
+                || (policy == WhenFull.REJECT && (isNoted ? usage() > RESUME : usage() >= 1))
+                || (policy != null && outbound.capacity().feedsFullNode());
         if (isFull != isNoted) {
             isSubmitted = true;
             publishers = isFull ? new ArrayList<>() : null;
@@ -95,7 +100,11 @@ final class QueueLimit {
             LOG.warn(
                     "The queue of client {} {}: publishers of its topics are rejected until it drains",
                     session.clientId(),
-                    outbound.capacity().feedsFullNode() ? "needs a node whose storage is full" : "is full");
+                    outbound.capacity().feedsFullNode()
+                            ? "needs a node whose storage is full"
+                            : isMarkedAsLarge
+                                    ? "has more than a tenth of a store that is nearly full (GET /api/v1/space)"
+                                    : "is full");
         }
         long number = session.nextCommandNumber();
         Command command = FullMarker.command(

@@ -19,6 +19,7 @@ public final class SessionRegistry {
     private final LongAdder identityBytes = new LongAdder();
     private final DropHistory drops = new DropHistory();
     private volatile boolean storesQos0 = true;
+    private volatile long maxQueueBytes;
     private volatile WhenFull whenFull = WhenFull.DROP_OLDEST;
 
     /** The session of a client, or null. */
@@ -129,6 +130,15 @@ public final class SessionRegistry {
     /** Sets the policy for the queues of clients. */
     public void setWhenFull(WhenFull policy) {
         whenFull = policy;
+    }
+
+    /** Sets the size at which the queue of a client is full; 0 for no limit. */
+    public void setMaxQueueBytes(long bytes) {
+        maxQueueBytes = bytes;
+    }
+
+    long maxQueueBytes() {
+        return maxQueueBytes;
     }
 
     WhenFull whenFull() {

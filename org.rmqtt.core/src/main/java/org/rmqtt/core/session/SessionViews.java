@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.DropView;
@@ -144,6 +145,16 @@ public final class SessionViews {
                     return true;
                 })
                 .next();
+    }
+
+    /** Passes each session to a visitor, on its loop. */
+    public static CompletableFuture<Void> forEach(Iterable<Session> sessions, Consumer<Session> visitor) {
+        SessionViews views = new SessionViews(sessions, session -> {
+            visitor.accept(session);
+            return true;
+        });
+        views.next();
+        return views.done;
     }
 
     /** Lets full sessions drop what has expired, and accept messages again if they can. */

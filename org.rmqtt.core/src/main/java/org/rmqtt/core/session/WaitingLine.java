@@ -36,6 +36,7 @@ final class WaitingLine implements Iterable<Queued> {
     private int size;
     private int qos0Count;
     private long bytes;
+    private long qos0Bytes;
 
     WaitingLine(Outbound outbound) {
         this.outbound = outbound;
@@ -56,6 +57,10 @@ final class WaitingLine implements Iterable<Queued> {
 
     int size() {
         return size;
+    }
+
+    long qos0Bytes() {
+        return qos0Bytes;
     }
 
     int qos0Count() {
@@ -113,6 +118,7 @@ final class WaitingLine implements Iterable<Queued> {
         size--;
         qos0Count -= entry.qos() == QoS.AT_MOST_ONCE ? 1 : 0;
         bytes -= FeedQueue.bytesOf(entry.message());
+        qos0Bytes -= entry.qos() == QoS.AT_MOST_ONCE ? FeedQueue.bytesOf(entry.message()) : 0;
         while (span > 0 && entries[head] == null) {
             head = slot(1);
             span--;
@@ -151,6 +157,7 @@ final class WaitingLine implements Iterable<Queued> {
         size++;
         qos0Count += entry.qos() == QoS.AT_MOST_ONCE ? 1 : 0;
         bytes += FeedQueue.bytesOf(entry.message());
+        qos0Bytes += entry.qos() == QoS.AT_MOST_ONCE ? FeedQueue.bytesOf(entry.message()) : 0;
     }
 
     /** Closes the gaps, and leaves at least a quarter of the slots free. */

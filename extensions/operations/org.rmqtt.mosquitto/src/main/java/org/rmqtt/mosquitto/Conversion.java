@@ -148,7 +148,6 @@ final class Conversion {
         List.of(
                         "memory_limit",
                         "max_inflight_bytes",
-                        "max_queued_bytes",
                         "upgrade_outgoing_qos",
                         "enable_control_api",
                         "allow_duplicate_messages")
@@ -176,6 +175,9 @@ final class Conversion {
         }
         return toml.set("plugins.default_startups", output.plugins)
                 .set("mqtt.mqueue_store_qos0", global.flag("queue_qos0_messages", false))
+                .setIf(
+                        "mqtt.max_mqueue_bytes",
+                        global.number(0, 1_000_000L << 30, "max_queued_bytes").filter(bytes -> bytes > 0))
                 .set("log.to", logDestination())
                 .set("log.level", logLevel());
     }

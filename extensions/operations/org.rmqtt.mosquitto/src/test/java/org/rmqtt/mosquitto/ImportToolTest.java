@@ -59,6 +59,7 @@ class ImportToolTest {
                 "log_type all | log.level = \"info\"",
                 "log_type error;log_type warning;connection_messages true;user mosquitto | log.level = \"warn\"",
                 "max_queued_messages 0 | max_mqueue_len = 2147483647",
+                "max_queued_bytes 5000000 | mqtt.max_mqueue_bytes = 5000000",
                 "persistent_client_expiration 90s | session_expiry_interval = \"90s\"",
                 "listener 1 | max_packet_size = 0",
                 "listener 1;listener_allow_anonymous true | max_packet_size = 2000000",

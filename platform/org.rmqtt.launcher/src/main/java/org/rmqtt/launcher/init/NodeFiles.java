@@ -103,6 +103,8 @@ final class NodeFiles {
                 node.id = %s
                 # rmqtt-auth-file checks passwords against the file passwd. Add users with: rmqttd passwd FILE USER
                 plugins.default_startups = ["rmqtt-auth-file", "rmqtt-web-hook"%s]
+                # A client's queue drops its oldest messages at this size, so that a forgotten session cannot fill the disk.
+                mqtt.max_mqueue_bytes = "256MB"
 
                 # Every listener has these values, unless it sets its own.
                 listener.defaults.allow_anonymous = false

@@ -48,6 +48,14 @@ class DashboardIT {
                     .picture("retained");
             browser.click("//tr[contains(.,'site/1/state')]//button[.='Remove']");
             browser.click("//dialog//button[.='Remove']").awaitText("No entries.");
+            seen.retain("site/2/state", "on");
+            browser.click("//nav//a[.='Largest owners']")
+                    .awaitText("Memory for client state")
+                    .picture("owners");
+            browser.click("//tr[contains(.,'<b>seen</b>') and contains(.,'Retained messages')]//button[.='Delete']")
+                    .click("//dialog//button[.='Delete']")
+                    .await(
+                            "!document.querySelector('dialog') && !document.querySelector('main').innerText.includes('Retained messages')");
             retryAndPurgeAQueue(browser, broker);
 
             browser.click("//nav//a[.='Plug-ins']").awaitText("rmqtt-sys-topic").picture("plugins");

@@ -35,6 +35,7 @@ import org.rmqtt.api.packet.SubAck;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.simulator.kernel.Dice;
 
 /** An MQTT 3.1.1 or 5.0 client that keeps its side of the session as the specification says, and records its history. */
@@ -84,6 +85,7 @@ public final class SimClient {
     private int keepAliveSeconds;
     private long lastWriteMillis;
     private boolean isDeaf;
+    private String username;
     private boolean withholdsPubComp;
     private Runnable onRepeatAcknowledged = () -> {};
     private Consumer<Publication> onAcknowledged = message -> {};
@@ -274,6 +276,12 @@ public final class SimClient {
         return this;
     }
 
+    /** Connects with a user name. */
+    public SimClient withUsername(String name) {
+        username = name;
+        return this;
+    }
+
     /** Sets {@code max_mqueue_len} of its listener. */
     public SimClient withMaxQueued(int messages) {
         maxQueued = messages;
@@ -440,7 +448,7 @@ public final class SimClient {
             connection.whenAnswered(() -> visit.connAckSentMillis = now());
             noteStorage();
             write(
-                    new Connect(version, id, isClean, keepAliveSeconds, null, null, will, connectProperties()),
+                    new Connect(version, id, isClean, keepAliveSeconds, username, null, will, connectProperties()),
                     () -> visit.connectReadMillis = now());
         }
     }
@@ -567,13 +575,17 @@ public final class SimClient {
     }
 
     private static boolean mayRefuse(SimNode node, Published message) {
+        NodeJournal journal = node.broker().nodeDelivery().journal();
+        boolean isStored = message.retain() || !message.topic().equals(message.deliveredTopic());
+        boolean isInReserve = journal.usage().isInReserve()
+                || journal.clusterCapacity().nodes().keySet().stream()
+                        .anyMatch(journal.clusterCapacity()::isPeerInReserve);
         return node.isStorageFull()
+                || (isStored && isInReserve)
                 || node.broker()
                                 .nodeDelivery()
                                 .on(node.process().current())
-                                .rejection(
-                                        message.deliveredTopic(),
-                                        message.retain() || !message.topic().equals(message.deliveredTopic()))
+                                .rejection(message.deliveredTopic(), isStored)
                         != null;
     }
 

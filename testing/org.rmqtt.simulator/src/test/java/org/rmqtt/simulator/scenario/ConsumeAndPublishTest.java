@@ -17,6 +17,7 @@ import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
 import org.rmqtt.simulator.world.SimQueues;
 
 /** An MQTT 3 worker publishes its results and then acknowledges its job, while a queue or the disk is full. */
@@ -150,6 +151,9 @@ class ConsumeAndPublishTest extends ClusterScenario {
         cluster.nodes().forEach(node -> node.setQuota(1 << 20));
         int jobs = fill(topic, 16 << 10);
         assertThat(jobs).isLessThan(200);
+        // a large queue leaves a tenth free
+        cluster.nodes().forEach(node -> node.setQuota(7 << 17));
+        until("a disk is full", () -> cluster.nodes().stream().anyMatch(SimNode::isStorageFull));
         settle();
 
         connect(worker, nodes);

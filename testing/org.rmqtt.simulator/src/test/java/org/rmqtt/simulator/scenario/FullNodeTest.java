@@ -85,11 +85,15 @@ class FullNodeTest extends BroadcastScenario {
         return true;
     }
 
-    /** Fills a node with the backlog of a client, and returns that client. */
+    /** Fills a node with the backlog of a client, and its last tenth with two small ones; returns the first client. */
     private SimClient fill(long node) {
         cluster.node(node).setQuota(QUOTA);
+        List<String> small = List.of("small1", "small2");
+        small.forEach(topic -> offline(topic, node));
         SimClient client = offline("large", node);
         assertThat(flood("large", 2 * QUOTA)).as("all are accepted").isFalse();
+        small.forEach(topic -> assertThat(flood(topic, QUOTA)).isFalse());
+        assertThat(cluster.node(node).isStorageFull()).isTrue();
         assertQuotasHold(0);
         return client;
     }
@@ -102,12 +106,14 @@ class FullNodeTest extends BroadcastScenario {
 
     private void drain(SimClient client, long node) {
         connect(client, node);
-        expect(
-                client,
-                publisher.acknowledged().stream()
-                        .filter(message -> message.topic().equals(client.id()))
-                        .map(Published::text)
-                        .toArray(String[]::new));
+        expect(client, acknowledged(client.id()));
+    }
+
+    private String[] acknowledged(String topic) {
+        return publisher.acknowledged().stream()
+                .filter(message -> message.topic().equals(topic))
+                .map(Published::text)
+                .toArray(String[]::new);
     }
 
     private void assertRecovers(String topic) {
@@ -128,7 +134,7 @@ class FullNodeTest extends BroadcastScenario {
         assertThat(accepts("$delayed/1/large")).isFalse();
         connect(large, 2);
         until("the paused message arrives", () -> large.hasReceived("paused"));
-        assertThat(large.deliveries()).hasSize(publisher.acknowledged().size() + 1);
+        assertThat(large.deliveries()).hasSize(acknowledged("large").length + 1);
         assertRecovers("large");
     }
 
@@ -300,6 +306,10 @@ class FullNodeTest extends BroadcastScenario {
         queues.dispatcher().orElseThrow().setQuota(QUOTA);
         connect(publisher, failed.id());
         assertThat(flood("jobs", 2 * QUOTA)).isFalse();
+        // a large queue leaves a tenth free
+        SimNode full = queues.dispatcher().orElseThrow();
+        full.setQuota(QUOTA * 7 / 8);
+        until("the node is full", full::isStorageFull);
         SimClient worker = new SimClient(cluster, "jobs", true);
         worker.subscribe("$share/$queue:jobs/jobs", QoS.AT_LEAST_ONCE);
         drain(worker, failed.id());

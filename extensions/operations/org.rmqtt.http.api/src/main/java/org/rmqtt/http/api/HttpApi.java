@@ -82,6 +82,7 @@ import org.rmqtt.http.api.endpoints.RebalanceEndpoints;
 import org.rmqtt.http.api.endpoints.RmqttDelayedEndpoints;
 import org.rmqtt.http.api.endpoints.SessionSearch;
 import org.rmqtt.http.api.endpoints.SettingsEndpoint;
+import org.rmqtt.http.api.endpoints.SpaceEndpoints;
 import org.rmqtt.http.api.endpoints.TenantEndpoints;
 import org.rmqtt.http.api.endpoints.ThrottleEndpoint;
 import org.rmqtt.http.api.endpoints.TokenEndpoints;
@@ -289,6 +290,7 @@ public final class HttpApi implements ConfigurationListener {
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
         new RmqttDelayedEndpoints(queries, runtime, executor).addTo(all);
         new TenantEndpoints(queries, runtime).addTo(all);
+        new SpaceEndpoints(queries, runtime).addTo(all);
         new ThrottleEndpoint(queries, runtime::throttledClients).addTo(all);
         PluginForms forms = new PluginForms(context, queries, keys, () -> metatypes);
         forms.addTo(all);

@@ -91,6 +91,8 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
     private volatile Ballast ballast;
     private volatile long totalBytes;
     private volatile long freeBytes;
+    private volatile long usedBytes;
+    private volatile long limitBytes;
 
     /** While the segments are being loaded and visited, compaction must not change them, and metrics would be partial. */
     private volatile boolean isRecovering;
@@ -224,6 +226,16 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
     public long indexBytes() {
         SegmentStore opened = store;
         return opened == null ? 0 : opened.segments().indexBytes();
+    }
+
+    @Override
+    public long usedBytes() {
+        return usedBytes;
+    }
+
+    @Override
+    public long limitBytes() {
+        return limitBytes;
     }
 
     @Override
@@ -446,7 +458,7 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
         }
         try {
             totalBytes = folder.total();
-            while (!isClosing && store.compact(segmentBytes(), !shortage.isEmpty())) {
+            while (!isClosing && store.compact(segmentBytes(), isTight())) {
                 measure();
                 index(store, DiskJournal::isMostlyLive);
             }
@@ -460,6 +472,12 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
         if (!shortage.isEmpty()) {
             takeCare(1);
         }
+    }
+
+    /** Compaction is eager from 80 % of the limit, so that dropped records do not use up the tenth that is reserved for small owners. */
+    private boolean isTight() {
+        return !shortage.isEmpty()
+                || (usedBytes > limitBytes / 5 * 4 && store.segments().reclaimableBytes() > limitBytes / 64);
     }
 
     /** A backlog may grow by several segments per second. Any other segment is likely to be deleted before the next compaction is over. */
@@ -515,6 +533,8 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
         Quota now = quota();
         String before = shortage;
         long used = store.segments().bytes();
+        usedBytes = used;
+        limitBytes = now.limit(used, freeBytes);
         String found = "";
         if (now.isUsedUp(used, !before.isEmpty())) {
             found = folder.where("") + " uses " + used + " of " + now.bytes() + " bytes";

@@ -27,6 +27,11 @@ record Quota(long bytes, long leastFree) {
         return wasFull ? leastFree + leastFree / 4 : leastFree;
     }
 
+    /** The size at which a journal becomes full, by its quota or by the free space of the disk. */
+    long limit(long used, long free) {
+        return Math.max(1, Math.min(bytes - 2 * segmentBytes(), used + Math.min(bytes, free - leastFree)));
+    }
+
     /** How long a segment gets before the next one begins. */
     long segmentBytes() {
         return Math.min(MOST_SEGMENT_BYTES, bytes / SEGMENTS);

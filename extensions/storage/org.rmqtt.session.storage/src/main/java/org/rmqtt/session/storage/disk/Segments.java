@@ -181,6 +181,14 @@ final class Segments {
                 .sum();
     }
 
+    /** About how much compaction could free now. */
+    synchronized long reclaimableBytes() {
+        return segments.stream()
+                .limit(Math.max(0, segments.size() - 1))
+                .mapToLong(segment -> Math.max(0, segment.length - segment.liveBytes() - segment.needed()))
+                .sum();
+    }
+
     synchronized long indexBytes() {
         return segments.stream().mapToLong(Segment::indexBytes).sum();
     }

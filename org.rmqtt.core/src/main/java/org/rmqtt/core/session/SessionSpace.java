@@ -1,0 +1,112 @@
+package org.rmqtt.core.session;
+
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.broker.SpaceView.Store;
+import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.capacity.StoreUsage;
+import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.space.Owners;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.InboxPlace;
+
+/** What one session has of the shared stores, and whether it gets more in their last tenth. Called on the session's loop. */
+public final class SessionSpace {
+    /** A record's header, origin and checksum. */
+    private static final int RECORD_BYTES = 80;
+
+    /** Each session of a large account may have so many, because a device with Clean Start subscribes again after each CONNECT. */
+    private static final int GUARANTEED_SUBSCRIPTIONS = 10;
+
+    private SessionSpace() {}
+
+    /** The queued and leased messages of a persistent session. */
+    public static long storedMessages(Session session) {
+        LeaseWindow leases = leases(session);
+        return session.inbox().isPersistent()
+                ? (long) session.outbound().queue().acknowledgedSize() + (leases == null ? 0 : leases.size())
+                : 0;
+    }
+
+    /** Their size in the journal. A message for several sessions counts for each, since each keeps it there. */
+    public static long journalBytes(Session session) {
+        long messages = storedMessages(session);
+        LeaseWindow leases = leases(session);
+        return messages == 0
+                ? 0
+                : messages * RECORD_BYTES
+                        + session.outbound().queue().storedBytes()
+                        + (leases == null ? 0 : leases.bytes());
+    }
+
+    /** The size of their index, which is client state. */
+    public static long indexBytes(Session session) {
+        return journal(session).current() == null
+                ? 0
+                : storedMessages(session)
+                        * (session.isReplicated() ? StateWeight.REPLICATED_RECORD : StateWeight.JOURNAL_RECORD);
+    }
+
+    /** Its other client state. */
+    public static long stateBytes(Session session) {
+        RoutingTable routing = session.context().delivery().routing();
+        ClientRecord record = routing.client(session.clientId());
+        return (record == null ? 0 : routing.weightOf(record))
+                + StateWeight.SESSION
+                + session.identityBytes
+                + (session.isOnline()
+                        ? StateWeight.connection(
+                                session.knownClient().connection().listener())
+                        : 0);
+    }
+
+    /** How many new subscriptions the rule allows the session now. */
+    public static int allowedSubscriptions(Session session) {
+        MemoryBudget memory = memory(session);
+        StoreUsage state = memory.state().fill();
+        if (state.isInReserve() && state.isLarge(stateBytes(session))) {
+            return 0;
+        }
+        return memory.space().refuses(Store.STATE, () -> Owners.of(session.knownClient()))
+                ? GUARANTEED_SUBSCRIPTIONS - session.subscriptions() + session.rewrites()
+                : Integer.MAX_VALUE;
+    }
+
+    /** Whether the queue is a large owner of a store that is in its last tenth, so that its publishers must be rejected. */
+    static boolean isQueueTooLarge(Session session) {
+        if (storedMessages(session) == 0) {
+            return false;
+        }
+        StoreUsage disk = journal(session).usage();
+        StoreUsage state = memory(session).state().sampledFill();
+        return (disk.isLarge(journalBytes(session)) && (isClosed(disk, session) || hasFollowerInReserve(session)))
+                || (isClosed(state, session) && state.isLarge(indexBytes(session)));
+    }
+
+    private static boolean isClosed(StoreUsage store, Session session) {
+        return store.isNearReserve() && (store.isInReserve() || session.rejectsPublishers());
+    }
+
+    private static boolean hasFollowerInReserve(Session session) {
+        ClusterCapacity nodes = journal(session).clusterCapacity();
+        ClientRecord record = nodes.isAvailable()
+                ? null
+                : session.context().delivery().routing().client(session.clientId());
+        InboxPlace place = record == null ? null : record.inbox();
+        return place != null && place.copies().stream().anyMatch(nodes::isPeerInReserve);
+    }
+
+    private static @Nullable LeaseWindow leases(Session session) {
+        return session.outbound().isFeed() ? session.outbound().feed().leases() : null;
+    }
+
+    private static NodeJournal journal(Session session) {
+        return session.context().delivery().persistence().journal().node();
+    }
+
+    private static MemoryBudget memory(Session session) {
+        return session.context().delivery().memory().budget();
+    }
+}
