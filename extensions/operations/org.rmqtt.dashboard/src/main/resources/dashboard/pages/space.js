@@ -36,17 +36,14 @@ const row = (store, each) =>
     remedy(each) || "",
   ]);
 
-const section = (store) =>
-  el(
-    "section",
-    {},
-    el("h2", {}, [t(STORES[store.store]), t("Node {0}", nodeName(store.node_id)), store.limit && t("{0} of {1}", bytes(store.used), bytes(store.limit))].filter(Boolean).join(" · ")),
-    table(["Name", "Kind", "Contains", "Bytes", "Count", "Status", ""], store.owners.map((each) => row(store, each))),
-  );
+const section = (store) => [
+  el("h2", {}, [t(STORES[store.store]), t("Node {0}", nodeName(store.node_id)), store.limit && t("{0} of {1}", bytes(store.used), bytes(store.limit))].filter(Boolean).join(" · ")),
+  table(["Name", "Kind", "Contains", "Bytes", "Count", "Status", ""], store.owners.map((each) => row(store, each))),
+];
 
 export async function space() {
   const { items, errors } = await get("/space", { limit: 5 });
   const used = items.filter((store) => store.used > 0 || store.owners.length).sort((a, b) => fill(b) - fill(a));
-  return [note("Above 90 % of a limit, an owner of more than 10 % gets no more."), missing(errors), ...used.map(section)];
+  return [note("Above 90 % of a limit, an owner of more than 10 % gets no more."), missing(errors), ...used.flatMap(section)];
 }
 space.seconds = 30;

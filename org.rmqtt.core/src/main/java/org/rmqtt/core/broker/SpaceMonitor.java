@@ -152,6 +152,7 @@ final class SpaceMonitor implements SpaceGuard {
             StoreUsage usage = usage(store);
             if (usage.isNearReserve()) {
                 String owners = shares(store)
+                        .filter(share -> percent(share.bytes(), usage) > 0)
                         .sorted(Comparator.comparing(share -> !share.isLarge()))
                         .limit(OWNERS_IN_ALARM)
                         .map(share -> describe(share, usage))

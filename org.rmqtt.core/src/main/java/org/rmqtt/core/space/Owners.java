@@ -4,7 +4,6 @@ import java.util.Objects;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceOwner.Data;
-import org.rmqtt.api.broker.SpaceOwner.Type;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
@@ -33,7 +32,7 @@ public record Owners(SpaceOwner client, @Nullable SpaceOwner account) {
     }
 
     private static Owners of(Data data, String clientId, @Nullable String user, @Nullable String remote) {
-        SpaceOwner client = new SpaceOwner(data, Type.CLIENT, clientId);
+        SpaceOwner client = new SpaceOwner(data, SpaceOwner.Type.CLIENT, clientId);
         boolean hasUser = user != null && !user.isEmpty();
         String name = hasUser ? user : remote == null ? null : remote.substring(0, hostLength(remote));
         if (name == null || name.isEmpty() || InnerIds.isReserved(clientId)) {
@@ -43,7 +42,9 @@ public record Owners(SpaceOwner client, @Nullable SpaceOwner account) {
         return new Owners(
                 client,
                 new SpaceOwner(
-                        data, hasUser ? Type.USER : Type.ADDRESS, tenant == null ? name : tenant.mountClientId(name)));
+                        data,
+                        hasUser ? SpaceOwner.Type.USER : SpaceOwner.Type.ADDRESS,
+                        tenant == null ? name : tenant.mountClientId(name)));
     }
 
     private static int hostLength(String remote) {

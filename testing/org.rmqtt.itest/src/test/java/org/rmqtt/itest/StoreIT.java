@@ -113,21 +113,18 @@ class StoreIT {
                 client.subscribe("all", 1);
                 client.disconnect();
             }
-            String payload = "x".repeat(50_000);
-            List<String> taken = new ArrayList<>();
-            ExecutionException refused = null;
-            while (refused == null) {
-                String message = taken.size() + payload;
-                try {
-                    publisher.publish("all", message, 1);
-                    taken.add("all=" + message);
-                } catch (ExecutionException e) {
-                    refused = e;
+            for (String small : List.of("first", "second")) {
+                try (Client client = Client.durable(small, broker.port())) {
+                    client.subscribe(small, 1);
+                    client.disconnect();
                 }
             }
-            assertThat(refused.getCause()).isInstanceOfSatisfying(Mqtt5PubAckException.class, e -> assertThat(
-                            e.getMqttMessage().getReasonCode())
-                    .isEqualTo(Mqtt5PubAckReasonCode.QUOTA_EXCEEDED));
+            List<String> taken = publishUntilRefused(publisher, "all");
+            broker.awaitLine(line -> line.contains("client stays has more than a tenth"));
+            assertThat(publishUntilRefused(publisher, "first").size())
+                    .as("messages in the last tenth")
+                    .isPositive();
+            publishUntilRefused(publisher, "second");
             broker.awaitLine(line -> line.contains("The session storage is full"));
             try (Client client = Client.durable("stays", broker.port())) {
                 // not by the whole text, which is long
@@ -135,6 +132,22 @@ class StoreIT {
                 broker.awaitLine(line -> line.contains("The session storage has free space again"));
                 publisher.publish("all", "after", 1);
                 assertThat(client.next()).isEqualTo("all=after");
+            }
+        }
+    }
+
+    private static List<String> publishUntilRefused(Client publisher, String topic) throws Exception {
+        List<String> accepted = new ArrayList<>();
+        while (true) {
+            String message = accepted.size() + "x".repeat(50_000);
+            try {
+                publisher.publish(topic, message, 1);
+                accepted.add(topic + "=" + message);
+            } catch (ExecutionException e) {
+                assertThat(e.getCause()).isInstanceOfSatisfying(Mqtt5PubAckException.class, refusal -> assertThat(
+                                refusal.getMqttMessage().getReasonCode())
+                        .isEqualTo(Mqtt5PubAckReasonCode.QUOTA_EXCEEDED));
+                return accepted;
             }
         }
     }

@@ -13,7 +13,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceOwner.Data;
-import org.rmqtt.api.broker.SpaceOwner.Type;
 import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.SpaceView.Store;
 import org.rmqtt.api.feed.WhenFull;
@@ -122,7 +121,7 @@ class SpaceTest extends ClusterScenario {
         SimClient camera = publisher("camera", 1);
         untilRefused(i -> accepts(camera, "camera", false, SIZE));
         assertThat(onlyLargeOwner(nodes, Store.JOURNAL))
-                .isEqualTo(new SpaceOwner(Data.SESSIONS, Type.CLIENT, "laptop"));
+                .isEqualTo(new SpaceOwner(Data.SESSIONS, SpaceOwner.Type.CLIENT, "laptop"));
         assertThat(accepts(camera, "$delayed/1/camera", false, SIZE)).isFalse();
 
         // many times the reserve passes through it
@@ -301,7 +300,7 @@ class SpaceTest extends ClusterScenario {
         SimClient logger = publisher("logger", nodes);
         int stored = untilRefused(i -> accepts(logger, prefix + i, true, size));
         SpaceOwner owner = onlyLargeOwner(1, store);
-        assertThat(owner).isEqualTo(new SpaceOwner(Data.RETAINED, Type.CLIENT, "logger"));
+        assertThat(owner).isEqualTo(new SpaceOwner(Data.RETAINED, SpaceOwner.Type.CLIENT, "logger"));
         assertThat(accepts(logger, prefix + 0, true, size + 1)).isTrue();
         SimClient sensor = publisher("sensor", 1);
         assertThat(accepts(sensor, "state", true, size) && accepts(sensor, prefix + 1, true, size))
@@ -310,7 +309,7 @@ class SpaceTest extends ClusterScenario {
         restart();
         assertThat(delete(owner, false)).isEqualTo(stored - 1);
         cluster.nodes().forEach(node -> assertThat(view(node.id(), store).owners())
-                .filteredOn(share -> share.owner().type() == Type.CLIENT)
+                .filteredOn(share -> share.owner().type() == SpaceOwner.Type.CLIENT)
                 .extracting(SpaceView.Share::count)
                 .containsExactly(2L));
     }
@@ -321,7 +320,7 @@ class SpaceTest extends ClusterScenario {
         limitJournals();
         untilRefused(i -> accepts(publisher("cron" + i, 1), "report/" + i, true, SIZE));
         assertThat(onlyLargeOwner(1, Store.JOURNAL))
-                .isEqualTo(new SpaceOwner(Data.RETAINED, Type.ADDRESS, "127.0.0.1"));
+                .isEqualTo(new SpaceOwner(Data.RETAINED, SpaceOwner.Type.ADDRESS, "127.0.0.1"));
     }
 
     @ParameterizedTest
