@@ -27,6 +27,7 @@ import org.rmqtt.core.cluster.PublisherHold;
 import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.delivery.DelayedPacer;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.Routed;
@@ -90,6 +91,7 @@ public final class Broker implements AutoCloseable {
     private final OperatorWrites operatorWrites = new OperatorWrites(this, limits::isShuttingDown);
     private final NodeDelivery nodeDelivery;
     private final DelayedMessages delayed;
+    private final DelayedPacer delayedPacer;
     private final Cluster cluster;
     private final SessionServices services;
     private final List<LoopContext> contexts = new ArrayList<>();
@@ -124,8 +126,8 @@ public final class Broker implements AutoCloseable {
         routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get, indexes));
         nodeDelivery = new NodeDelivery(env, loops, routing, memory);
         nodeDelivery.setOverride(new PluginStrategies(hooks));
-        delayed = new DelayedMessages(
-                env, loops.get(0), nodeDelivery.on(loops.get(0)).paced(), this::publishDelayed, memory, passage);
+        delayedPacer = new DelayedPacer(nodeDelivery.on(loops.get(0)));
+        delayed = new DelayedMessages(env, loops.get(0), delayedPacer, this::publishDelayed, memory, passage);
         delayed.onExpired(this::recordExpired);
         LogSwitch log =
                 new LogSwitch(env, this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
@@ -267,6 +269,7 @@ public final class Broker implements AutoCloseable {
     private void publishDelayed(Message message, Runnable whenAccepted) {
         Ticket ticket =
                 contexts.get(0).route(DelayedMessages.asPublished(message), 0).ticket();
+        delayedPacer.routed();
         if (ticket == null) {
             whenAccepted.run();
         } else {

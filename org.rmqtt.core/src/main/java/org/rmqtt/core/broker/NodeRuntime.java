@@ -188,14 +188,21 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<Boolean> kick(String clientId) {
+        Session session = broker.registry().get(clientId);
         return new Termination(
                         broker.cluster(),
                         broker.services().registry(),
                         broker.services().log())
                 .of(clientId)
-                .thenCompose(existed -> existed
-                        ? CompletableFuture.completedFuture(true)
-                        : broker.broadcast().kick(clientId));
+                .thenCompose(existed ->
+                        existed ? whenEnded(session) : broker.broadcast().kick(clientId));
+    }
+
+    /** Completes behind the end of a local session, and within the budget of its loop. That paces whoever deletes many. */
+    private static CompletionStage<Boolean> whenEnded(Session session) {
+        return session == null
+                ? CompletableFuture.completedFuture(true)
+                : CompletableFuture.supplyAsync(() -> true, session.context()::executePaced);
     }
 
     @Override

@@ -11,6 +11,12 @@ public final class Steps {
     /** A command, or a change of the journal. */
     public static final int STATE_CHANGE = 256;
 
+    /** Reading a session for a list or a metric. */
+    public static final int SESSION_VISIT = 32;
+
+    /** What a delivery to an offline session adds: its record is written, replicated and confirmed. */
+    public static final int OFFLINE_DELIVERY = 128;
+
     /** A message with more subscribers than this counts as a fan-out. */
     public static final long MIN_FAN_OUT = 16;
 

@@ -55,9 +55,12 @@ final class FanOutJob implements Consumer<Recipient> {
 
     private void proceed() {
         int steps = Steps.ofDelivery(message);
+        int offlineSteps = steps + delivery.offlineSteps(message);
         try {
             while (remaining.hasNext() && !account.isExhausted()) {
-                account.charge(remaining.next().completeDeferred() ? steps : 1);
+                LocalClient next = remaining.next();
+                int cost = next.isOnline() ? steps : offlineSteps;
+                account.charge(next.completeDeferred() ? cost : 1);
             }
         } finally {
             // an error in one session must not strand the others

@@ -44,6 +44,9 @@ import org.rmqtt.core.topic.DirectTopics;
  * neither misses nor meets twice a client that moves between nodes meanwhile.
  */
 public final class LoopDelivery {
+    /** Persisting a smaller fan-out takes a fraction of a round, so its offline sessions are not counted. */
+    private static final int MIN_COUNTED_FAN_OUT = 256;
+
     private final SessionLoop loop;
     private final Routing routing;
     private final MatchCache cache = new MatchCache();
@@ -431,6 +434,9 @@ public final class LoopDelivery {
     private void deliverLocally(Message message, Match matched, long wanted, long routedAt) {
         long subscriptions = matched.subscriptions();
         long steps = subscriptions * Steps.ofDelivery(message);
+        if (subscriptions > MIN_COUNTED_FAN_OUT) {
+            steps += offlineSteps(message, matched);
+        }
         int loops = Long.bitCount(wanted);
         boolean isLarge = subscriptions > 1 && steps > (long) loops * workBudget.roundSteps();
         LargeFanOut large = isLarge ? new LargeFanOut(matched, loops) : null;
@@ -450,6 +456,24 @@ public final class LoopDelivery {
             outboxes[target].add(message, isLarge ? large : matched, routedAt, persistence.forLoop(target, message));
             outboxes[target].addSteps(loops == 1 ? immediateSteps : immediateSteps / loops);
         }
+    }
+
+    /** The steps that a message adds for each offline session. */
+    int offlineSteps(Message message) {
+        NodeJournal node = persistence.journal().node();
+        return message.qos() != QoS.AT_MOST_ONCE && node.loops() != 0 ? Steps.OFFLINE_DELIVERY : 0;
+    }
+
+    private long offlineSteps(Message message, Match matched) {
+        int steps = offlineSteps(message);
+        long[] sum = {0};
+        for (int i = 0; steps > 0 && i < matched.routes.length; i++) {
+            matched.routes[i].local().anyMatch(subscription -> {
+                sum[0] += subscription.client().isOnline() ? 0 : steps;
+                return false;
+            });
+        }
+        return sum[0];
     }
 
     /** Takes a hand-over of another loop; any thread. */

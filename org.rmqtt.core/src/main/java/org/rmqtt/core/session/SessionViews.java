@@ -12,6 +12,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,17 +21,23 @@ import java.util.function.Predicate;
 import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.budget.WorkAccount;
 
 /**
- * Looks into sessions from other threads: each is read on its own loop, a thousand at a time, so that neither a loop nor
+ * Looks into sessions from other threads: each is read on its own loop, a thousand at a time and within the work budget, so that neither a loop nor
  * the memory is held up however many there are.
  */
 public final class SessionViews {
     private static final int STEP = 1000;
 
+    /** All scans together take the turns of one client. */
+    private static final List<String> SOURCE = List.of("session scans");
+
     private final Iterator<Session> sessions;
     private final Predicate<Session> visitor;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final Map<SessionLoop, WorkAccount> accounts = new ConcurrentHashMap<>();
     private volatile boolean enough;
 
     private SessionViews(Iterable<Session> sessions, Predicate<Session> visitor) {
@@ -177,15 +184,28 @@ public final class SessionViews {
             return;
         }
         AtomicInteger left = new AtomicInteger(step.size());
-        step.forEach((loop, those) -> loop.execute(() -> {
-            for (Session session : those) {
-                if (!enough && !visitor.test(session)) {
-                    enough = true;
-                }
+        step.forEach((loop, those) -> loop.execute(() -> visit(
+                those.iterator(),
+                accounts.computeIfAbsent(
+                        loop,
+                        same -> new WorkAccount(
+                                those.get(0).context().delivery().budget())),
+                left)));
+    }
+
+    private void visit(Iterator<Session> rest, WorkAccount account, AtomicInteger pendingLoops) {
+        while (rest.hasNext() && !enough) {
+            if (account.isExhausted()) {
+                account.suspend(SOURCE, () -> visit(rest, account, pendingLoops));
+                return;
             }
-            if (left.decrementAndGet() == 0) {
-                next();
+            account.charge(Steps.SESSION_VISIT);
+            if (!visitor.test(rest.next())) {
+                enough = true;
             }
-        }));
+        }
+        if (pendingLoops.decrementAndGet() == 0) {
+            next();
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.core.broker.SteppedNode.ROUND;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -146,6 +147,26 @@ class WorkPerTurnTest {
                 .join();
 
         assertThat(node.peakPerTurn(ended, 300)).isLessThan(TURN / Steps.STATE_CHANGE);
+    }
+
+    @Test
+    void sessionsAreListedAndDeletedInRounds() {
+        audience(500, 0);
+        AtomicInteger count = new AtomicInteger();
+        node.broker.runtime().clients(view -> count.incrementAndGet() > 0, 1000);
+        assertThat(node.peakPerTurn(count::get, 500)).isLessThan(TURN / Steps.SESSION_VISIT);
+
+        count.set(0);
+        deleteInTurn(count);
+        assertThat(node.peakPerTurn(count::get, 100)).isLessThan(TURN / Steps.STATE_CHANGE);
+    }
+
+    private void deleteInTurn(AtomicInteger count) {
+        node.broker.runtime().kick("device" + count).thenRun(() -> {
+            if (count.incrementAndGet() < 100) {
+                deleteInTurn(count);
+            }
+        });
     }
 
     @Test

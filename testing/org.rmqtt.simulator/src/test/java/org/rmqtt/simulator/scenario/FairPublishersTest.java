@@ -3,12 +3,17 @@ package org.rmqtt.simulator.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
@@ -71,6 +76,43 @@ class FairPublishersTest extends ClusterScenario {
             until("the other node has all", () -> remote.deliveries().size() == total);
             cluster.scheduler().runFor(5000);
         }
+    }
+
+    @Test
+    void delayedMessagesThatAreDueTogetherWaitForASlowNode() {
+        start(3);
+        SimClient reader = clean("reader", 2);
+        subscribe(reader, "t", QoS.AT_MOST_ONCE);
+        SimClient planner = nearby("planner");
+        settle();
+        IntStream.range(0, 1000).forEach(i -> planner.publish("$delayed/5/t", "m" + i, QoS.AT_MOST_ONCE));
+        cluster.scheduler().runFor(4950);
+        setStalled(2, true);
+        cluster.scheduler().runFor(300);
+        assertThat(broker(1).counters().sum(Counter.FORWARDED)).isBetween(1L, 200L);
+
+        cluster.scheduler().runFor(2000);
+        assertThat(broker(1).counters().sum(Counter.FORWARDED))
+                .as("the wait ends")
+                .isEqualTo(1000);
+        setStalled(2, false);
+        until("nothing is dropped", () -> reader.deliveries().size() == 1000);
+    }
+
+    @Test
+    void aFanOutIsChargedForPersistingToOfflineSessions() {
+        start(1);
+        IntStream.range(0, 300).forEach(i -> offlineSubscriber("device" + i, "t"));
+        settle();
+        SessionLoop loop = cluster.node(1).process().all().get(0);
+        LoopDelivery delivery = broker(1).nodeDelivery().on(loop);
+        long steps = await(CompletableFuture.supplyAsync(
+                () -> {
+                    delivery.route(message(Origin.Kind.ADMIN, 1, "m", QoS.AT_LEAST_ONCE));
+                    return delivery.takeWork();
+                },
+                loop::execute));
+        assertThat(steps).isGreaterThan(300L * Steps.OFFLINE_DELIVERY);
     }
 
     @Test

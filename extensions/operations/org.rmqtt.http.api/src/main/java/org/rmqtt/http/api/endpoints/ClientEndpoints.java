@@ -15,6 +15,7 @@ import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.LargeReplies;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClientQuery;
@@ -96,7 +97,8 @@ public final class ClientEndpoints {
                 "get_client_subscriptions",
                 "Lists the subscriptions of a client",
                 List.of(),
-                request -> runtime.subscriptions(request.path("clientid")).thenApply(ClientEndpoints::shown)));
+                request -> runtime.subscriptions(request.path("clientid"))
+                        .thenApplyAsync(ClientEndpoints::shown, LargeReplies.THREAD)));
         all.add(new Endpoint(
                 "GET",
                 "/routes",
@@ -123,21 +125,24 @@ public final class ClientEndpoints {
 
     /** The rows of all nodes; one that does not answer has a row that says why. */
     private CompletionStage<Reply> rows(String what, JsonObject with, int limit) {
-        return queries.askAll(what, with).thenApply(answers -> {
-            JsonArray rows = new JsonArray();
-            answers.forEach((node, answer) -> {
-                if (answer instanceof JsonArray own) {
-                    for (JsonElement row : own) {
-                        if (rows.size() < limit) {
-                            rows.add(row);
-                        }
-                    }
-                } else {
-                    rows.add(NodeAnswers.trouble(node, answer));
-                }
-            });
-            return Reply.json(rows);
-        });
+        return queries.askAll(what, with)
+                .thenApplyAsync(
+                        answers -> {
+                            JsonArray rows = new JsonArray();
+                            answers.forEach((node, answer) -> {
+                                if (answer instanceof JsonArray own) {
+                                    for (JsonElement row : own) {
+                                        if (rows.size() < limit) {
+                                            rows.add(row);
+                                        }
+                                    }
+                                } else {
+                                    rows.add(NodeAnswers.trouble(node, answer));
+                                }
+                            });
+                            return Reply.json(rows);
+                        },
+                        LargeReplies.THREAD);
     }
 
     /** How many have ended on all nodes; and where, and why, not all have. */
@@ -221,10 +226,14 @@ public final class ClientEndpoints {
         int limit = request.limit();
         String clientId = request.text("clientid");
         return clientId == null
-                ? runtime.routes(wanted, limit).thenApply(ClientEndpoints::shown)
+                ? runtime.routes(wanted, limit).thenApplyAsync(ClientEndpoints::shown, LargeReplies.THREAD)
                 : runtime.subscriptions(clientId)
-                        .thenApply(routes -> shown(
-                                routes.stream().filter(wanted).limit(limit).toList()));
+                        .thenApplyAsync(
+                                routes -> shown(routes.stream()
+                                        .filter(wanted)
+                                        .limit(limit)
+                                        .toList()),
+                                LargeReplies.THREAD);
     }
 
     private static Reply shown(List<RouteView> routes) {
@@ -248,15 +257,18 @@ public final class ClientEndpoints {
         Set<String> seen = new HashSet<>();
         Predicate<RouteView> wanted = route -> (topic == null || Topics.matches(route.filter(), topic))
                 && seen.add(route.nodeId() + " " + route.filter());
-        return runtime.routes(wanted, request.limit()).thenApply(routes -> {
-            JsonArray rows = new JsonArray();
-            for (RouteView route : routes) {
-                JsonObject row = new JsonObject();
-                row.addProperty("topic", route.filter());
-                row.addProperty("node_id", route.nodeId());
-                rows.add(row);
-            }
-            return Reply.json(rows);
-        });
+        return runtime.routes(wanted, request.limit())
+                .thenApplyAsync(
+                        routes -> {
+                            JsonArray rows = new JsonArray();
+                            for (RouteView route : routes) {
+                                JsonObject row = new JsonObject();
+                                row.addProperty("topic", route.filter());
+                                row.addProperty("node_id", route.nodeId());
+                                rows.add(row);
+                            }
+                            return Reply.json(rows);
+                        },
+                        LargeReplies.THREAD);
     }
 }

@@ -24,6 +24,7 @@ import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.LargeReplies;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClientQuery;
@@ -96,17 +97,19 @@ public record SessionSearch(NodeQueries queries, BrokerRuntime runtime, Executor
                 "first",
                 offset + limit);
         return queries.gather("sessions", with)
-                .thenApply(nodes -> nodes.reply(
-                        "total",
-                        nodes.sum("total"),
-                        "items",
-                        nodes.rows("items")
-                                .sorted(Comparator.comparing(
-                                        row -> row.get("key").getAsString(), order(with)))
-                                .skip(offset)
-                                .limit(limit)
-                                .map(row -> row.get("session"))
-                                .toList()));
+                .thenApplyAsync(
+                        nodes -> nodes.reply(
+                                "total",
+                                nodes.sum("total"),
+                                "items",
+                                nodes.rows("items")
+                                        .sorted(Comparator.comparing(
+                                                row -> row.get("key").getAsString(), order(with)))
+                                        .skip(offset)
+                                        .limit(limit)
+                                        .map(row -> row.get("session"))
+                                        .toList()),
+                        LargeReplies.forRows((int) offset + limit));
     }
 
     private static Comparator<String> order(JsonObject with) {

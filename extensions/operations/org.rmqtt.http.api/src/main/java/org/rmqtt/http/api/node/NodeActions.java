@@ -28,6 +28,7 @@ import org.rmqtt.http.api.figures.TenantFigures;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.LargeReplies;
 import org.rmqtt.http.api.http.Request;
 
 /** What this node does when it, or another one on its behalf, is asked for something by name. Any thread; never blocks. */
@@ -237,12 +238,17 @@ public final class NodeActions {
 
     private CompletionStage<JsonElement> show(List<ClientView> views) {
         List<String> ids = views.stream().map(view -> view.client().clientId()).toList();
-        return runtime.wills(ids).thenApply(wills -> {
-            JsonArray rows = new JsonArray();
-            views.forEach(view -> rows.add(ClientQuery.show(
-                    runtime.nodeId(), view, wills.get(view.client().clientId()))));
-            return rows;
-        });
+        return runtime.wills(ids)
+                .thenApplyAsync(
+                        wills -> {
+                            JsonArray rows = new JsonArray();
+                            views.forEach(view -> rows.add(ClientQuery.show(
+                                    runtime.nodeId(),
+                                    view,
+                                    wills.get(view.client().clientId()))));
+                            return rows;
+                        },
+                        LargeReplies.forRows(views.size()));
     }
 
     private CompletionStage<JsonElement> client(JsonObject with) {

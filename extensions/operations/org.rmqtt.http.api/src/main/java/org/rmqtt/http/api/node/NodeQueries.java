@@ -24,6 +24,7 @@ import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.LargeReplies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -148,13 +149,17 @@ public final class NodeQueries {
             return CompletableFuture.failedFuture(ApiException.missing("unknown node " + node));
         }
         tasks.asked().incrementAndGet();
-        return unresponsive.await(node, send(node, what, with)).handle((answer, failure) -> {
-            tasks.asked().decrementAndGet();
-            if (failure != null) {
-                throw new ApiException(500, "node " + node + " is not responding: " + Failures.reason(failure));
-            }
-            return opened(Json.parse(answer).getAsJsonObject());
-        });
+        return unresponsive
+                .await(node, send(node, what, with))
+                .handle((answer, failure) -> {
+                    tasks.asked().decrementAndGet();
+                    if (failure != null) {
+                        throw new ApiException(500, "node " + node + " is not responding: " + Failures.reason(failure));
+                    }
+                    return answer;
+                })
+                .thenCompose(answer -> CompletableFuture.supplyAsync(
+                        () -> opened(Json.parse(answer).getAsJsonObject()), LargeReplies.forBytes(answer.length)));
     }
 
     private CompletableFuture<byte[]> send(long node, String what, JsonObject with) {
