@@ -3,11 +3,15 @@ package org.rmqtt.core.broadcast;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.capacity.ClosedFilter;
+import org.rmqtt.core.capacity.FullMarker;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.session.RewrittenFilters;
@@ -28,6 +32,10 @@ final class Inventory implements StateObserver {
     private final ToLongFunction<String> foreignStamps;
     private final Map<String, Client> clients = new HashMap<>();
     private final Map<String, Demand> filters = new HashMap<>();
+
+    /** The subscriptions of each full queue for which peers reject publishers. */
+    private final Map<String, Set<Subscription>> closed = new HashMap<>();
+
     private final List<Reader> readers = new ArrayList<>();
     private volatile boolean isOn;
     private volatile long weight;
@@ -71,6 +79,7 @@ final class Inventory implements StateObserver {
         readers.clear();
         clients.clear();
         filters.clear();
+        closed.clear();
         weight = 0;
         isOn = state != null;
         for (ClientRecord client : isOn ? state.clients() : List.<ClientRecord>of()) {
@@ -246,7 +255,38 @@ final class Inventory implements StateObserver {
         }
     }
 
+    @Override
+    public void replaced(ClientRecord client, Subscription subscription) {
+        if (counts(client)) {
+            synchronized (this) {
+                updateClosed(client, subscription, true);
+            }
+        }
+    }
+
+    private void updateClosed(ClientRecord client, Subscription subscription, boolean exists) {
+        Set<Subscription> announced = closed.get(client.clientId());
+        if (announced != null && !subscription.isShared() && !RewrittenFilters.isNote(subscription.text())) {
+            boolean rejects = exists && subscription.options().qos() != QoS.AT_MOST_ONCE;
+            if (rejects ? announced.add(subscription) : announced.remove(subscription)) {
+                count(ClosedFilter.encode(subscription.matched()), rejects ? 1 : -1, 0);
+            }
+        }
+    }
+
+    private void setClosed(ClientRecord client, boolean isFull) {
+        Set<Subscription> announced = closed.computeIfAbsent(client.clientId(), id -> new LinkedHashSet<>());
+        List.copyOf(isFull ? client.subscriptions() : announced).forEach(each -> updateClosed(client, each, isFull));
+        if (!isFull) {
+            closed.remove(client.clientId());
+        }
+    }
+
     private synchronized void count(ClientRecord client, Subscription subscription, int more) {
+        if (FullMarker.is(subscription)) {
+            setClosed(client, more > 0);
+        }
+        updateClosed(client, subscription, more > 0);
         if (subscription.isShared()) {
             count(subscription.text(), more, isOnline(client.clientId()) ? more : 0);
             setFull(client.clientId(), subscription.text(), false);

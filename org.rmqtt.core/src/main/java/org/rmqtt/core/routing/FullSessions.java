@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.FilterIndex;
+import org.rmqtt.core.capacity.ClosedFilter;
 import org.rmqtt.core.capacity.FullMarker;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.ClientRecord;
@@ -34,6 +36,9 @@ public final class FullSessions {
 
     /** The subscriptions of full work queues. */
     private final Map<Subscription, FullWorkQueue> workQueues = new ConcurrentHashMap<>();
+
+    /** The subscriptions by which the peers of a broadcast cluster close filters. The applier's. */
+    private final Set<Subscription> closedByPeers = new HashSet<>();
 
     /** Null while no session is full. */
     private volatile @Nullable FilterIndex<Subscribers> index;
@@ -130,7 +135,13 @@ public final class FullSessions {
 
     /** A subscription is new, or has other options. */
     void subscribed(ClientRecord client, Subscription subscription) {
-        if (FullMarker.is(subscription)) {
+        String closed = ClosedFilter.decode(client.clientId(), subscription);
+        if (closed != null) {
+            FilterIndex<Subscribers> filters = Objects.requireNonNullElseGet(index, newIndex);
+            index = filters;
+            closedByPeers.add(subscription);
+            subscribersOf(filters, closed).plain.putIfAbsent(subscription, new DrainReserve());
+        } else if (FullMarker.is(subscription)) {
             if (index == null) {
                 index = newIndex.get();
             }
@@ -143,6 +154,12 @@ public final class FullSessions {
     }
 
     void unsubscribed(ClientRecord client, Subscription subscription) {
+        String closed = ClosedFilter.decode(client.clientId(), subscription);
+        if (closed != null) {
+            closedByPeers.remove(subscription);
+            remove(subscription, closed);
+            dropIndexIfUnused();
+        }
         if (!contains(client.clientId())) {
             return;
         }
@@ -150,10 +167,23 @@ public final class FullSessions {
         if (FullMarker.is(subscription)) {
             client.subscriptions().forEach(this::remove);
             clients.remove(client.clientId());
-            if (clients.isEmpty()) {
-                index = null;
-            }
+            dropIndexIfUnused();
         }
+    }
+
+    private void dropIndexIfUnused() {
+        if (clients.isEmpty() && closedByPeers.isEmpty()) {
+            index = null;
+        }
+    }
+
+    private static Subscribers subscribersOf(FilterIndex<Subscribers> filters, String filter) {
+        Subscribers subscribers = filters.get(filter);
+        if (subscribers == null) {
+            subscribers = new Subscribers(new ConcurrentHashMap<>(1), new ConcurrentHashMap<>(1));
+            filters.put(filter, subscribers);
+        }
+        return subscribers;
     }
 
     private void add(String clientId, Subscription subscription) {
@@ -162,11 +192,7 @@ public final class FullSessions {
         if (filters == null || reserve == null || subscription.options().qos() == QoS.AT_MOST_ONCE) {
             return;
         }
-        Subscribers subscribers = filters.get(subscription.matched());
-        if (subscribers == null) {
-            subscribers = new Subscribers(new ConcurrentHashMap<>(1), new ConcurrentHashMap<>(1));
-            filters.put(subscription.matched(), subscribers);
-        }
+        Subscribers subscribers = subscribersOf(filters, subscription.matched());
         if (subscription.isShared()) {
             subscribers.shared.put(subscription, subscription.filter());
         } else {
@@ -182,13 +208,17 @@ public final class FullSessions {
 
     private void remove(Subscription subscription) {
         workQueues.remove(subscription);
+        remove(subscription, subscription.matched());
+    }
+
+    private void remove(Subscription subscription, String filter) {
         FilterIndex<Subscribers> filters = index;
-        Subscribers subscribers = filters == null ? null : filters.get(subscription.matched());
+        Subscribers subscribers = filters == null ? null : filters.get(filter);
         if (filters != null && subscribers != null) {
             subscribers.plain.remove(subscription);
             subscribers.shared.remove(subscription);
             if (subscribers.plain.isEmpty() && subscribers.shared.isEmpty()) {
-                filters.remove(subscription.matched());
+                filters.remove(filter);
             }
         }
     }

@@ -111,7 +111,7 @@ class FairPublishersTest extends ClusterScenario {
                     delivery.route(message(Origin.Kind.ADMIN, 1, "m", QoS.AT_LEAST_ONCE));
                     return delivery.takeWork();
                 },
-                loop::execute));
+                loop));
         assertThat(steps).isGreaterThan(300L * Steps.OFFLINE_DELIVERY);
     }
 

@@ -24,7 +24,7 @@ import org.rmqtt.simulator.world.SimNode;
 import org.rmqtt.simulator.world.SimQueues;
 
 /** The last tenth of each shared store is reserved for small owners. The hoarder uses the last node, and all clients have one address. */
-class SpaceTest extends ClusterScenario {
+class SpaceTest extends BroadcastScenario {
     private static final int QUOTA = 2 << 20;
     private static final int SIZE = 16 << 10;
 
@@ -75,6 +75,13 @@ class SpaceTest extends ClusterScenario {
 
     private boolean subscribes(long node, String id, String filter) {
         return !await(runtime(node).subscribe(id, filter, QoS.AT_LEAST_ONCE)).isError();
+    }
+
+    private boolean leavesSession(String id, String user, long node) {
+        SimClient client = device(id + "x".repeat(2500), user);
+        boolean isAccepted = attempt(client, node).isAccepted();
+        client.disconnect();
+        return isAccepted;
     }
 
     /** Returns how many were accepted. */
@@ -162,6 +169,30 @@ class SpaceTest extends ClusterScenario {
         cluster.scheduler().runFor(5000);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePeersOfABroadcastClusterRejectOnlyTheTopicsOfALargeQueue(boolean isDeleted) {
+        startBroadcast(1);
+        cluster.network().setSpikes(false);
+        cluster.node(2).setQuota(QUOTA);
+        SimClient laptop = offline("laptop", "camera/#", 2);
+        offline("backend", "orders", 2);
+        SimClient camera = publisher("camera", 1);
+        untilRefused(i -> accepts(camera, "camera/door", false, SIZE));
+        SpaceOwner owner = onlyLargeOwner(2, Store.JOURNAL);
+        SimClient other = publisher("other", 1);
+        assertThat(accepts(other, "orders", false, SIZE)).isTrue();
+        assertThat(accepts(other, "camera/yard", false, SIZE)).isFalse();
+
+        if (isDeleted) {
+            assertThat(delete(owner, true)).isOne();
+        } else {
+            connect(laptop, 3);
+            expect(laptop, acknowledged(camera));
+        }
+        assertThat(accepts(other, "camera/yard", false, SIZE)).isTrue();
+    }
+
     @Test
     void aFollowerKeepsItsLastTenth() {
         start(2);
@@ -232,11 +263,12 @@ class SpaceTest extends ClusterScenario {
         limitState();
         SimClient first = device("first", user);
         connect(first, nodes);
-        int made = untilRefused(i -> {
-            SimClient client = device(i + "x".repeat(2500), user);
-            boolean isAccepted = attempt(client, nodes).isAccepted();
-            client.disconnect();
-            return isAccepted;
+        // on all nodes, since rebalancing would free memory
+        int made = untilRefused(i -> leavesSession("a" + i, user, 1 + i % nodes));
+        settle();
+        made += untilRefused(i -> {
+            settle();
+            return leavesSession("b" + i, user, nodes);
         });
         SpaceOwner owner = onlyLargeOwner(nodes, Store.STATE);
         assertThat(owner.name()).isEqualTo(user == null ? "127.0.0.1" : user);
