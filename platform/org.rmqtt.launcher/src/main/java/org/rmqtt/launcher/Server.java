@@ -119,7 +119,10 @@ final class Server implements AutoCloseable {
             started.await(STARTED_MILLIS, TimeUnit.MILLISECONDS);
             if (!stopping.get() && framework.getState() == Bundle.ACTIVE) {
                 installRest();
-                installation.startAfterwards();
+                // a shutdown may have begun during the installation
+                if (framework.getState() == Bundle.ACTIVE) {
+                    installation.startAfterwards();
+                }
                 installation.learn();
             }
             FrameworkEvent event;
