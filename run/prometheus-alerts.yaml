@@ -91,7 +91,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "RMQTT node {{ $labels.node }} has little free disk space"
+          summary: "RMQTT node {{ $labels.node }} reports a stalled, slow or nearly full disk"
           runbook: docs/guides/troubleshooting.md#disk
 
       - alert: RmqttDrops

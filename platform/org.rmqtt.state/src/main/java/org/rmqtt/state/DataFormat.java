@@ -31,7 +31,7 @@ public enum DataFormat {
             "RestartTurn"),
     NODE_PORT(
             BrokerState.FIRST_LEVEL,
-            "5b39f947",
+            "3fb4b370",
             "wire/peer.proto",
             "grpc/Hello",
             "PeerCalls",
