@@ -19,6 +19,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.hooks.bundle.EventHook;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationListener;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.config.KeyCatalog;
@@ -44,6 +45,7 @@ public final class Lifecycle implements AutoCloseable {
     private final Deployments deployments;
     private final LongSupplier nanoTime;
     private final LifecycleCalls calls;
+    private final ConfigurationDeadline reconfiguration;
     private final ReadinessProbe readiness;
     private final PluginSwitches switches;
     private final Map<Key, Entered> states = new ConcurrentHashMap<>();
@@ -89,6 +91,11 @@ public final class Lifecycle implements AutoCloseable {
         calls = new LifecycleCalls(context, nanoTime);
         readiness = new ReadinessProbe(context, calls);
         switches = new PluginSwitches(context);
+        reconfiguration = new ConfigurationDeadline(context, calls, nanoTime);
+        context.registerService(
+                new String[] {ConfigurationListener.class.getName(), AlarmSource.class.getName()},
+                reconfiguration,
+                null);
         context.addBundleListener(calls);
         context.registerService(new String[] {EventHook.class.getName(), AlarmSource.class.getName()}, calls, null);
         var unused = timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -97,6 +104,7 @@ public final class Lifecycle implements AutoCloseable {
     private void tick() {
         try {
             calls.enforceDeadlines();
+            reconfiguration.check();
             readiness.forgetUnregistered();
             states.keySet().removeIf(key -> key.bundle().getState() == Bundle.UNINSTALLED);
         } catch (RuntimeException e) {

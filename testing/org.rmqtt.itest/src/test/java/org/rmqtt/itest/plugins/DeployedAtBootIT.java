@@ -7,7 +7,10 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +39,19 @@ class DeployedAtBootIT {
         @Override
         public Optional<AuthDecision.Deny> bars(ClientInfo client) {
             return Optional.of(new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, new JsonObject().toString()));
+        }
+    }
+
+    /** Waits for a server that never answers, if it is configured with one. */
+    public static final class Dialer {
+        public void configure(Map<String, Object> properties) {
+            System.out.println("dialing " + properties.get("server") + ", interrupted: "
+                    + Thread.currentThread().isInterrupted());
+            try {
+                new CountDownLatch("silent".equals(properties.get("server")) ? 1 : 0).await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -90,6 +106,33 @@ class DeployedAtBootIT {
                     "/plugins/1/guard.jar", answer -> answer.text().contains("add com.google.gson to Import-Package"));
             assertThat(stored).hasBinaryContent(working);
             assertThat(broker.terminate()).isZero();
+        }
+    }
+
+    @Test
+    void aReconfigurationThatHangsEndsAtTheDeadline() throws Exception {
+        Path jars = Files.createDirectory(directory.resolve("jars"));
+        Files.write(
+                jars.resolve("dialer.jar"),
+                TestBundle.plugin("acme-dialer", "1.0.0")
+                        .header("RMQTT-Start-Timeout", "3s")
+                        .component(Dialer.class, "activate='configure' modified='configure'", "")
+                        .bytes());
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                .plugin("rmqtt-http-api", "metrics_sample_interval = '1s'")
+                .plugin("acme-dialer", "server = 'first'")
+                .arguments("--plugins-dir", jars.toString())
+                .start()) {
+            Api api = new Api(broker);
+            api.await("/plugins/1/acme-dialer/config", answer -> answer.status() == 200);
+            broker.awaitLine(line -> line.contains("dialing first"));
+            for (String server : List.of("silent", "second")) {
+                Files.writeString(
+                        broker.config().resolveSibling("plugins/acme-dialer.toml"), "server = '" + server + "'");
+                api.call("PUT", "/plugins/1/acme-dialer/config/reload", "");
+                broker.awaitLine(line -> line.contains("dialing " + server + ", interrupted: false"));
+            }
+            api.await("/alarms", answer -> answer.text().contains("acme-dialer did not apply its configuration"));
         }
     }
 }
