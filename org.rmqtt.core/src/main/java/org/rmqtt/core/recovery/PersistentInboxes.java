@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
@@ -107,6 +109,7 @@ public final class PersistentInboxes implements PersistentPart {
                 .forEach(session -> sessions.put(numbers.sessionOf(session.clientId(), session.epoch()), session));
         sessions.remove(SessionNumbers.NOT_KEPT);
         List<Runnable> restores = new ArrayList<>();
+        Set<String> unrestored = ConcurrentHashMap.newKeySet();
         Journal inflight = new BoundedReads(journal, allowance());
         for (InboxScan.Recovered found : scan.finish()) {
             Session session = sessions.get(found.owner().session());
@@ -119,7 +122,11 @@ public final class PersistentInboxes implements PersistentPart {
                 CompletableFuture<Void> loaded = new CompletableFuture<>();
                 found.loader().finish(found.records()::get, inflight, () -> loaded.complete(null));
                 env.join(loaded);
-                restores.add(() -> session.loop().execute(() -> restore(session, found)));
+                unrestored.add(session.clientId());
+                restores.add(() -> session.loop().execute(() -> {
+                    unrestored.remove(session.clientId());
+                    restore(session, found);
+                }));
             }
         }
         scan = null;
@@ -129,8 +136,15 @@ public final class PersistentInboxes implements PersistentPart {
         node.use(journal, (clientId, epoch) -> SessionNumbers.NOT_KEPT);
         registry.all().forEach(session -> session.loop().execute(session.outbound()::forgetUnread));
         restores.forEach(Runnable::run);
-        node.use(journal, numbers);
+        // nor must a task that is queued ahead of the restore on a loop that lags
+        node.use(
+                journal,
+                (clientId, epoch) ->
+                        unrestored.contains(clientId) ? SessionNumbers.NOT_KEPT : numbers.sessionOf(clientId, epoch));
         appendAll();
+        if (unrestored.isEmpty()) {
+            node.use(journal, numbers);
+        }
         replicas.identity().attach(journal);
     }
 

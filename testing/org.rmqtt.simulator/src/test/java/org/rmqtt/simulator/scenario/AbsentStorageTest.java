@@ -17,6 +17,7 @@ import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.StateObserver;
 
 /** A configured journal that does not open, is being updated, or returns with other content. */
 class AbsentStorageTest extends ClusterScenario {
@@ -206,6 +207,26 @@ class AbsentStorageTest extends ClusterScenario {
         assertThat(connected.isConnected()).isTrue();
         expectAllAfterPowerLoss();
         assertThat(connect(connected, 1)).isTrue();
+    }
+
+    @Test
+    void aLoopThatLagsBehindALateRecoveryBeginsNoSecondInbox() {
+        start(1, 1);
+        node.kill();
+        node.disableStorage();
+        cluster.start();
+        persistent("connected", 1);
+        node.disk().setSyncFailures(100);
+        operate(node::startStorage);
+
+        broker(1).cluster().observedAloneBy(recovered -> {
+            setStalled(1, true);
+            cluster.scheduler().afterMillis(500, () -> setStalled(1, false));
+            return new StateObserver() {};
+        });
+        node.disk().setSyncFailures(0);
+        cluster.scheduler().runFor(5000);
+        expectAllAfterPowerLoss();
     }
 
     @ParameterizedTest
