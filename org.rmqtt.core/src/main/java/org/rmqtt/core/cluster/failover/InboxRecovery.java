@@ -53,6 +53,7 @@ final class InboxRecovery {
     private final Map<Integer, Answer> answers = new LinkedHashMap<>();
 
     private final Set<Long> missing = new HashSet<>();
+    private final SalvageChoice salvage = new SalvageChoice();
     private boolean looks;
     private boolean isDone;
     private boolean isEnding;
@@ -75,6 +76,7 @@ final class InboxRecovery {
     private final class Answer {
         final long node;
         final int question;
+        final SalvageChoice.Extent extent = new SalvageChoice.Extent();
         final long askedNanos = env.nanoTime();
         /** Null until the first part has arrived, like the loader. */
         RecordSet records;
@@ -95,6 +97,7 @@ final class InboxRecovery {
             }
             for (CopyRecordProto record : part.getRecordsList()) {
                 records.add(record);
+                extent.add(record.getNumber());
                 loader.add(StoredRecord.of(record), mover.journal().isOn());
             }
             received += part.getRecordsCount();
@@ -258,7 +261,7 @@ final class InboxRecovery {
 
     private void readOwn(ReplicaSnapshot snapshot) {
         if (snapshot != null) {
-            readOwn(snapshot, mover.newLoader());
+            readOwn(snapshot, mover.newLoader(), new SalvageChoice.Extent());
             return;
         }
         looks = false;
@@ -266,26 +269,29 @@ final class InboxRecovery {
         ask();
     }
 
-    private void readOwn(ReplicaSnapshot snapshot, InboxLoader loader) {
+    private void readOwn(ReplicaSnapshot snapshot, InboxLoader loader, SalvageChoice.Extent extent) {
         snapshot.next((records, isLast) -> {
             records.forEach(record -> loader.add(record, snapshot.isInJournal(record.number())));
+            records.forEach(record -> extent.add(record.number()));
             if (isLast) {
                 loader.finish(snapshot::get, mover.journal().readable(), () -> session.loop()
-                        .execute(() -> takeOwn(snapshot, loader)));
+                        .execute(() -> takeOwn(snapshot, loader, extent)));
             } else {
                 session.loop().execute(() -> {
                     if (!isDone) {
                         progressNanos = env.nanoTime();
-                        readOwn(snapshot, loader);
+                        readOwn(snapshot, loader, extent);
                     }
                 });
             }
         });
     }
 
-    private void takeOwn(ReplicaSnapshot snapshot, InboxLoader loader) {
+    private void takeOwn(ReplicaSnapshot snapshot, InboxLoader loader, SalvageChoice.Extent extent) {
         looks = false;
-        RecordSet records = mayLead() ? mover.store().promote(snapshot) : null;
+        InboxPlace place = place();
+        boolean isPassedOver = place != null && place.copies().isEmpty() && !counts(mover.ownNode(), extent, place);
+        RecordSet records = mayLead() && !isPassedOver ? mover.store().promote(snapshot) : null;
         if (records != null) {
             lead(records, loader, mover.ownNode());
         }
@@ -293,7 +299,15 @@ final class InboxRecovery {
 
     /** The nodes whose records count. If no replica is left, a damaged or outdated one of any node is the last resort. */
     private List<Long> sources(InboxPlace place) {
-        return place.copies().isEmpty() ? mover.link().nodesUp() : place.copies();
+        return place.copies().isEmpty() ? salvage.sources(mover.link().nodesUp(), missing) : place.copies();
+    }
+
+    /** Whether the session may continue with a replica that has been read. */
+    private boolean counts(long giver, SalvageChoice.Extent extent, InboxPlace place) {
+        if (place.copies().isEmpty()) {
+            salvage.offer(giver, extent);
+        }
+        return sources(place).contains(giver);
     }
 
     private long next(InboxPlace place, long own) {
@@ -351,7 +365,7 @@ final class InboxRecovery {
         }
         // if the journal has changed meanwhile, the next node that is asked sends the records again
         InboxPlace place = place();
-        if (mayLead() && place != null && sources(place).contains(giver) && answer.records.isCurrent()) {
+        if (mayLead() && place != null && answer.records.isCurrent() && counts(giver, answer.extent, place)) {
             lead(answer.records, answer.loader, giver);
         } else {
             discard(answer);

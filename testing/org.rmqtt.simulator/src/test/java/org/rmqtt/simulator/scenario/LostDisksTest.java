@@ -345,6 +345,28 @@ class LostDisksTest extends ClusterScenario {
     }
 
     @Seeded
+    void theNewerOfTwoOutdatedReplicasIsTheLastResort(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        long follower = follower();
+        publish(publisher, "t", "one");
+        Map<String, byte[]> older = cluster.node(1).disk().snapshot();
+        publish(publisher, "t", "two");
+        Map<String, byte[]> newer = cluster.node(follower).disk().snapshot();
+        publish(publisher, "t", "three");
+        cluster.scheduler().runFor(3500);
+
+        killAll();
+        cluster.node(1).disk().restore(older);
+        cluster.node(follower).disk().restore(newer);
+        cluster.expectDamage();
+        cluster.expectLoss();
+        cluster.start();
+
+        assertThat(connect(subscriber, 1)).isTrue();
+        expect(subscriber, "one", "two");
+    }
+
+    @Seeded
     void aSessionWithoutAnyReplicaEndsAndIsReported(long seed) {
         start(seed, SimCluster.Settings.of(3));
         publish(publisher, "t", "one");
