@@ -211,6 +211,10 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     /** The heap of what this node and the others have announced; any thread. */
     public long weight() {
         long bytes = inventory.weight();
+        if (known.isEmpty()) {
+            // each SUBSCRIBE asks several times, and an iterator is an allocation
+            return bytes;
+        }
         for (PeerNode.Known peer : known.values()) {
             bytes += peer.announced().weight();
         }
