@@ -61,10 +61,22 @@ public final class DiskMonitor {
             journal.sample(attached == null ? null : attached.backend().timed(), limits, isCompared);
             log.sample(cluster.log() instanceof TimedStore timed ? timed : null, limits, isCompared);
             cluster.withdrawal.check(journal, log);
-            others.forEach((store, watch) -> watch.sample(store, limits, false));
+            others.forEach(this::sampleOther);
             logChanges();
         } catch (RuntimeException e) {
             LOG.error("The periodic disk check failed", e);
+        }
+    }
+
+    private void sampleOther(TimedStore store, DiskWatch watch) {
+        try {
+            watch.sample(store, limits, false);
+        } catch (RuntimeException | LinkageError e) {
+            others.remove(store);
+            LOG.warn(
+                    "The store {} has failed, and its disk is no longer watched",
+                    store.getClass().getName(),
+                    e);
         }
     }
 

@@ -44,8 +44,14 @@ import org.rmqtt.test.support.SourceTree;
 /** Every row of the {@link HookMatrix} against every kind of fault. */
 class HookFaultsTest {
     /** Roles replace a part of the broker. Their errors are failures of storage or of the cluster, and have no fallback. */
-    private static final Set<String> ROLES =
-            Set.of("CommandLog", "Journal", "JournalRecord", "PeerNetwork", "PeerNetworkFactory", "ResumableJournal");
+    private static final Set<String> ROLES = Set.of(
+            "CommandLog",
+            "Journal",
+            "JournalRecord",
+            "PeerNetwork",
+            "PeerNetworkFactory",
+            "ResumableJournal",
+            "TimedStore");
 
     /** The core implements these, or only other bundles call them. */
     private static final Set<String> NOT_CALLED_BY_THE_CORE = Set.of(

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmSource.Condition;
@@ -202,5 +204,26 @@ class StalledDiskTest extends ClusterScenario {
         disk.volume().setSyncMillis(2000);
         journal.probe();
         until("the probe has finished", () -> journal.latencyMillis() >= 2000);
+    }
+
+    private record PluginStore(String location, LongSupplier latency) implements TimedStore {
+        @Override
+        public long latencyMillis() {
+            return latency.getAsLong();
+        }
+
+        @Override
+        public void probe() {}
+    }
+
+    @Test
+    void theStoreOfAPluginOnlyRaisesTheAlarmEvenIfAnotherOneThrows() {
+        start(SimCluster.Settings.of(3), false);
+        broker(sick).cluster().disks().add(new PluginStore("broken", () -> {
+            throw new IllegalStateException();
+        }));
+        broker(sick).cluster().disks().add(new PluginStore("messages", () -> 20_000));
+        assertThatNobodyWithdraws();
+        assertThat(alarms(sick)).singleElement().asString().contains("messages is stalled");
     }
 }
