@@ -5,17 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.rmqtt.api.journal.TimedStore;
+import org.rmqtt.cluster.raft.server.RaftNode;
 
-/** The thread that writes the log of the leader hangs. */
+/** The volume with the leader's log and vote hangs. */
 class StalledLogTest {
     @TempDir
     Path directory;
@@ -26,10 +30,35 @@ class StalledLogTest {
         return field;
     }
 
+    private static RaftNode server(Member member) throws ReflectiveOperationException {
+        return (RaftNode) ((Supplier<?>) field(member.log, "server").get(member.log)).get();
+    }
+
+    private static Object ratisLog(Member member) throws ReflectiveOperationException {
+        RaftNode server = server(member);
+        return ((RaftServer.Division) field(server, "division").get(server)).getRaftLog();
+    }
+
+    private static void beforeEachVote(Member member, Runnable action) throws ReflectiveOperationException {
+        Object log = ratisLog(member);
+        Field storage = field(log, "storage");
+        Object real = storage.get(log);
+        storage.set(
+                log,
+                Proxy.newProxyInstance(
+                        RaftStorage.class.getClassLoader(),
+                        new Class<?>[] {RaftStorage.class},
+                        (proxy, method, arguments) -> {
+                            if (method.getName().equals("getMetadataFile")) {
+                                action.run();
+                            }
+                            return method.invoke(real, arguments);
+                        }));
+    }
+
     /** Ratis has no injection point for its writes. */
     private static void afterEachFlush(Member member, Runnable action) throws ReflectiveOperationException {
-        Object server = ((Supplier<?>) field(member.log, "server").get(member.log)).get();
-        Object log = ((RaftServer.Division) field(server, "division").get(server)).getRaftLog();
+        Object log = ratisLog(member);
         Object worker = field(log, "fileLogWorker").get(log);
         Field callback = field(worker, "submitUpdateCommitEvent");
         Runnable original = (Runnable) callback.get(worker);
@@ -46,17 +75,29 @@ class StalledLogTest {
         });
     }
 
+    /** What keeps Ratis from transferring the leadership. */
+    enum Obstacle {
+        NONE,
+        PRIORITY,
+        CONFIGURATION_CHANGE
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theStallIsMeasuredAndTheLeaderStepsDownWithoutItsDisk(boolean isPreferred)
-            throws ReflectiveOperationException {
+    @EnumSource
+    void theStallIsMeasuredAndTheLeaderStepsDownWithoutItsDisk(Obstacle obstacle) throws Exception {
+        boolean isPreferred = obstacle == Obstacle.PRIORITY;
         CompletableFuture<Void> disk = new CompletableFuture<>();
         try (Cluster cluster = new Cluster(directory, 3)) {
             cluster.extra.put("leader__id", isPreferred ? 1 : 0);
             cluster.startAll().awaitLogs();
+            RaftNode first = server(cluster.get(1));
             until(
-                    "the preferred node leads",
-                    () -> !isPreferred || cluster.get(1).isLeader());
+                    "the preferred node leads with its priority",
+                    () -> !isPreferred
+                            || (first.own().orElseThrow().priority() > 0
+                                    && first.isStable()
+                                    && first.members().stream().allMatch(first::hasConfiguration)
+                                    && first.isLeader()));
             Member sick = cluster.leader();
             TimedStore store = (TimedStore) sick.log;
             assertThat(Path.of(store.location())).startsWith(sick.data);
@@ -68,6 +109,16 @@ class StalledLogTest {
                 });
                 writeUntil(sick, "the writer hangs", hung::isDone);
                 writeUntil(sick, "the stall is measured", () -> store.latencyMillis() > 1000);
+                if (obstacle == Obstacle.CONFIGURATION_CHANGE) {
+                    List<RaftNode.Peer> members = server(sick).members();
+                    var unused = server(sick)
+                            .configure(
+                                    members,
+                                    members.stream()
+                                            .map(peer -> peer.withPriority(peer.nodeId() == sick.id ? 0 : 1))
+                                            .toList());
+                }
+                beforeEachVote(sick, disk::join);
                 until("another node leads", () -> {
                     sick.log.stepDown();
                     return cluster.all().stream().anyMatch(member -> member.id != sick.id && member.isLeader());

@@ -68,7 +68,7 @@ final class Leadership {
     }
 
     private synchronized CompletableFuture<Void> start(int minPriority) {
-        if (transfer.isDone() && node.isLeader()) {
+        if (transfer.isDone() && (node.isLeader() || leadsWithStalledDisk())) {
             // on a thread of its own, because Ratis would wait for the thread that reports a configuration change
             transfer = CompletableFuture.runAsync(
                     () -> transfer(minPriority), task -> Background.start("rmqtt-raft-transfer", task));
@@ -81,21 +81,39 @@ final class Leadership {
             Optional<Peer> target = target(minPriority);
             if (target.isPresent()) {
                 transferredNanos = System.nanoTime();
-                Peer successor = isCommitted(lowerPriorities(target.get().priority())) ? target.get() : null;
-                done(() -> node.transferTo(successor)).join();
+                if (isCommitted(lowerPriorities(target.get().priority()))) {
+                    done(() -> node.transferTo(target.get())).join();
+                    return;
+                }
             }
         } catch (CompletionException e) {
             LOG.info("Leadership transfer failed: {}", Causes.text(e));
         }
+        // Ratis transfers only after the leader has committed the start of its term and any configuration change.
+        // It is not elected again, because standing needs a write to the same disk.
+        if (leadsWithStalledDisk() && (!node.isLeader() || !node.isStable() || !isConfigurationCommitted())) {
+            done(() -> node.transferTo(null)).exceptionally(failure -> null).join();
+        }
     }
 
-    /** False if the leader's own disk holds the change up. The followers have it all the same, and elect by its priorities. */
+    private boolean isConfigurationCommitted() {
+        return node.division().getRaftLog().getLastCommittedIndex()
+                >= node.division().getRaftConf().getLogEntryIndex();
+    }
+
+    private boolean leadsWithStalledDisk() {
+        return node.division().getInfo().isLeader()
+                && node.diskLatencyMillis()
+                        > node.settings().raft().timeoutMin().toMillis();
+    }
+
+    /** False if the leader's own disk holds the change up. */
     private boolean isCommitted(CompletableFuture<Void> change) {
         long timeoutMillis = node.settings().raft().timeoutMin().toMillis();
         while (!change.thenApply(done -> true)
                 .completeOnTimeout(false, timeoutMillis, TimeUnit.MILLISECONDS)
                 .join()) {
-            if (node.diskLatencyMillis() > timeoutMillis) {
+            if (leadsWithStalledDisk()) {
                 return false;
             }
         }
