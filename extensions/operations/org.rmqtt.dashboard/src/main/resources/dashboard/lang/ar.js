@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "التدفقات بين العقد",
   "Subject": "الموضوع (Subject)",
   "Subscribe": "اشتراك",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "اشترك نيابةً عن {0}. لا تُفحص قواعد الوصول.",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "اشترك نيابةً عن {0}. تُطبَّق قواعد الوصول الخاصة بهذا العميل.",
   "Subscriber": "المشترك",
   "Subscribers (sample)": "المشتركون (عينة)",
   "Subscription name": "اسم الاشتراك",

@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "নোডগুলোর মধ্যে স্ট্রিম",
   "Subject": "সাবজেক্ট",
   "Subscribe": "সাবস্ক্রাইব",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "{0}-এর পক্ষে সাবস্ক্রাইব করুন। অ্যাক্সেস নিয়ম যাচাই করা হয় না।",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "{0}-এর পক্ষে সাবস্ক্রাইব করুন। এই ক্লায়েন্টের অ্যাক্সেস নিয়ম প্রযোজ্য হয়।",
   "Subscriber": "সাবস্ক্রাইবার",
   "Subscribers (sample)": "সাবস্ক্রাইবার (নমুনা)",
   "Subscription name": "সাবস্ক্রিপশনের নাম",

@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "Streams zwischen Knoten",
   "Subject": "Subject",
   "Subscribe": "Abonnieren",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "Im Namen von {0} abonnieren. Zugriffsregeln werden nicht geprüft.",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "Im Namen von {0} abonnieren. Es gelten die Zugriffsregeln dieses Clients.",
   "Subscriber": "Subscriber",
   "Subscribers (sample)": "Subscriber (Stichprobe)",
   "Subscription name": "Subscription-Name",

@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "Flujos entre nodos",
   "Subject": "Subject",
   "Subscribe": "Suscribirse",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "Suscríbase en nombre de {0}. No se comprueban las reglas de acceso.",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "Suscríbase en nombre de {0}. Se aplican las reglas de acceso de este cliente.",
   "Subscriber": "Suscriptor",
   "Subscribers (sample)": "Suscriptores (muestra)",
   "Subscription name": "Nombre de la suscripción",

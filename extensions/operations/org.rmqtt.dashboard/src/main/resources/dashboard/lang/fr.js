@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "Flux entre les nœuds",
   "Subject": "Sujet (subject)",
   "Subscribe": "S'abonner",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "Créez un abonnement au nom de {0}. Les règles d'accès ne sont pas vérifiées.",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "Créez un abonnement au nom de {0}. Les règles d'accès de ce client s'appliquent.",
   "Subscriber": "Abonné",
   "Subscribers (sample)": "Abonnés (échantillon)",
   "Subscription name": "Nom de l'abonnement",

@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "नोड के बीच स्ट्रीम",
   "Subject": "सब्जेक्ट",
   "Subscribe": "सब्सक्राइब",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "{0} की ओर से सब्सक्राइब करें। एक्सेस नियम नहीं जाँचे जाते।",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "{0} की ओर से सब्सक्राइब करें। इस क्लाइंट के एक्सेस नियम लागू होते हैं।",
   "Subscriber": "सब्सक्राइबर",
   "Subscribers (sample)": "सब्सक्राइबर (नमूना)",
   "Subscription name": "सब्सक्रिप्शन का नाम",

@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "Stream tra i nodi",
   "Subject": "Subject",
   "Subscribe": "Sottoscrivi",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "Sottoscrivi per conto di {0}. Le regole di accesso non vengono verificate.",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "Sottoscrivi per conto di {0}. Si applicano le regole di accesso di questo client.",
   "Subscriber": "Subscriber",
   "Subscribers (sample)": "Subscriber (campione)",
   "Subscription name": "Nome della sottoscrizione",

@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "Streams entre nós",
   "Subject": "Subject",
   "Subscribe": "Assinar",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "Assine em nome de {0}. As regras de acesso não são verificadas.",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "Assine em nome de {0}. Aplicam-se as regras de acesso deste cliente.",
   "Subscriber": "Assinante",
   "Subscribers (sample)": "Assinantes (amostra)",
   "Subscription name": "Nome da assinatura",

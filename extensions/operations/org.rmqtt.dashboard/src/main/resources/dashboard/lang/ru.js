@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "Потоки между узлами",
   "Subject": "Тема (subject)",
   "Subscribe": "Подписаться",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "Подписка от имени {0}. Правила доступа не проверяются.",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "Подписка от имени {0}. Действуют правила доступа этого клиента.",
   "Subscriber": "Подписчик",
   "Subscribers (sample)": "Подписчики (выборка)",
   "Subscription name": "Имя подписки",

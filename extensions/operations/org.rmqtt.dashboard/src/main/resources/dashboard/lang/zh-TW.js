@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "節點間的串流",
   "Subject": "NATS 主題（Subject）",
   "Subscribe": "訂閱",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "代替 {0} 訂閱，不會檢查存取規則。",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "代替 {0} 訂閱，會套用此用戶端的存取規則。",
   "Subscriber": "訂閱者",
   "Subscribers (sample)": "訂閱者（取樣）",
   "Subscription name": "訂閱名稱",

@@ -319,7 +319,7 @@ export const ui = {
   "Streams between nodes": "节点间的流",
   "Subject": "NATS 主题（Subject）",
   "Subscribe": "订阅",
-  "Subscribe on behalf of {0}. Access rules are not checked.": "代 {0} 订阅：不检查访问规则。",
+  "Subscribe on behalf of {0}. The access rules of this client apply.": "代 {0} 订阅：适用该客户端的访问规则。",
   "Subscriber": "订阅者",
   "Subscribers (sample)": "部分订阅者",
   "Subscription name": "订阅名称",

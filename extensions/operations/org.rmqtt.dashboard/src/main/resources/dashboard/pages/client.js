@@ -31,7 +31,7 @@ function buttons(clientid, session) {
   const fields = () => [field("filter", "Topic filter", { required: true }), qos()];
   return actions(
     link(t("Trace"), "trace", { clientid }, { class: "button" }),
-    session && button("Subscribe", () => ask(t("Subscribe on behalf of {0}. Access rules are not checked.", name), "Subscribe", subscribe, fields())),
+    session && button("Subscribe", () => ask(t("Subscribe on behalf of {0}. The access rules of this client apply.", name), "Subscribe", subscribe, fields())),
     session && risky("Kick", t("Kick {0}? It is disconnected, and its session and queued messages are deleted.", name), kick),
     risky("Ban", t("Ban {0}? It is disconnected, and all nodes refuse its connections.", name), ban, banFields),
   );
