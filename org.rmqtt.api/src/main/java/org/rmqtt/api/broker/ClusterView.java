@@ -15,7 +15,7 @@ import java.util.Map;
  * @param logReason why it does not work, or an empty string
  * @param applied the index of the last command that this node has applied
  * @param digest equal on nodes that have applied the same commands with the same outcome
- * @param level the rules by which the state applies commands; the highest that every node knew at some time
+ * @param level the level of the cluster's state, or of this node's data while it is not a member; as in {@link UpdateView}
  * @param figures counters of the log by name
  */
 public record ClusterView(

@@ -16,6 +16,7 @@ final class ClusterReport {
     ClusterView view(BrokerState state) {
         return Views.cluster(
                 state,
+                cluster.finalizer.level(),
                 cluster.parts.nodeId(),
                 cluster.member() != null,
                 cluster.log(),

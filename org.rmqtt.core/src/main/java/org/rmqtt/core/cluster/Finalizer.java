@@ -206,10 +206,15 @@ public final class Finalizer implements AlarmSource {
                 && log.get().isEmpty();
     }
 
+    /** The level that operators see. A standalone state stays at the first level, which says nothing about the node's data. */
+    int level() {
+        return membership.get() instanceof Membership.Member ? replica.level() : storedLevel();
+    }
+
     /** The status; it may wait for the applier, so it is not for a loop. */
     UpdateView view() {
         boolean isMember = membership.get() instanceof Membership.Member;
-        int level = isMember ? replica.level() : storedLevel();
+        int level = level();
         if (level >= BrokerState.LEVEL) {
             return view(level, -1, "");
         } else if (isStandalone()) {

@@ -64,6 +64,7 @@ public final class Views {
     /** The cluster; the trouble is what the log does not say itself. */
     static ClusterView cluster(
             BrokerState state,
+            int level,
             long ownNode,
             boolean member,
             CommandLog log,
@@ -97,7 +98,7 @@ public final class Views {
                 status.reason().isEmpty() ? trouble : status.reason(),
                 state.appliedIndex(),
                 state.digest(),
-                state.level(),
+                level,
                 figures);
     }
 

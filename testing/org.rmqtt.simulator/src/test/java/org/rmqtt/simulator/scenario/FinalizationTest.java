@@ -168,6 +168,17 @@ class FinalizationTest extends ClusterScenario {
         assertThat(stores).allMatch(store -> store.countdown.leftMillis() > 0);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theClusterStatusReportsTheLevelOfTheUpdate(int nodes) {
+        update(nodes);
+        assertThat(await(runtime(1).cluster()).level()).isEqualTo(BrokerState.ROLLBACK_LEVEL);
+
+        await(runtime(1).finalizeUpdate());
+
+        assertThat(await(runtime(1).cluster()).level()).isEqualTo(BrokerState.LEVEL);
+    }
+
     private Finalizer finalizer(long node) {
         return cluster.node(node).broker().cluster().finalizer();
     }
