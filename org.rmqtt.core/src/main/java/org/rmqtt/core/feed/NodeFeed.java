@@ -19,7 +19,7 @@ import org.rmqtt.state.InnerIds;
 
 /**
  * A feed on one node. A node that is alone reads a queue of its own, the nodes of a cluster a common one: so two queues of
- * one name never meet when a node joins. The one that is not current any more is read to its end first (ADR 63). So is
+ * one name never meet when a node joins. The one that is not current any more is read to its end first. So is
  * the queue of another node that no longer reads it.
  */
 class NodeFeed implements Feed {

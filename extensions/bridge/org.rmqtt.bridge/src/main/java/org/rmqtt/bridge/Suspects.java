@@ -16,7 +16,7 @@ import org.rmqtt.bridge.Parcel.Stage;
 
 /**
  * The failed messages of one entry, and those that wait behind them. It sends them one at a time, as probes, in an order that gives the
- * {@link FailurePolicy} its evidence and reorders as few as possible (ADR 84). The feed's window bounds them. Confined to the thread of the bridge.
+ * {@link FailurePolicy} its evidence and reorders as few as possible. The feed's window bounds them. Confined to the thread of the bridge.
  */
 final class Suspects {
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
