@@ -23,13 +23,13 @@ import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
 import org.rmqtt.core.cluster.failover.RejoinBarrier;
 import org.rmqtt.core.cluster.failover.SessionLosses;
-import org.rmqtt.core.cluster.failover.StateInstaller;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.node.StateInstaller;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
@@ -132,13 +132,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                 thread);
         this.witnesses = new Witnesses(parts.env(), inboxes.kept().identity());
         this.installer = new StateInstaller(
-                parts.nodeId(),
-                parts.loops(),
-                parts.registry(),
-                parts.shells(),
-                parts.routing(),
-                parts.obligations(),
-                inboxes);
+                parts.nodeId(), parts.loops(), parts.registry(), parts.shells(), parts.routing(), parts.obligations());
         this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.side(), parts.log()));
         this.joinHeartbeat = new JoinHeartbeat(env, liveness);
         this.capacity = new CapacityMonitor(this);
@@ -253,6 +247,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         RouteSweeper sweeper = new RouteSweeper(parts.routing(), this::runBetweenCommands, parts.env());
         observe(installer.install(
                 state,
+                inboxes,
                 List.of(hub.early(), inboxes),
                 List.of(inboxes.late(), reaper, new OwnFate(), liveness, hub, sweeper),
                 tellMoves));

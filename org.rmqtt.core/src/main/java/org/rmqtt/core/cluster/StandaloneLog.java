@@ -213,7 +213,7 @@ final class StandaloneLog implements StandaloneState, Inboxes {
         RouteSweeper sweeper =
                 new RouteSweeper(parts.routing(), task -> cluster.thread.execute(() -> log.execute(task)), parts.env());
         after.add(sweeper);
-        state.observe(cluster.installer.install(state, List.of(), after, () -> {}));
+        state.observe(cluster.installer.install(state, cluster.inboxes, List.of(), after, () -> {}));
         sweeper.attach();
         parts.obligations().reset(state, wills);
         persistence.ifPresent(PersistentClients::moved);

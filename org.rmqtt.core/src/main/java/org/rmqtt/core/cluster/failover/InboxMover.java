@@ -32,6 +32,8 @@ import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.node.SessionMover;
+import org.rmqtt.core.node.StateInstaller;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.PeerProgress;
 import org.rmqtt.core.peer.QueuedMessages;
@@ -67,7 +69,7 @@ import org.rmqtt.wire.QueuedProto;
  * Lets sessions that have copies on other nodes follow their clients: what a session holds comes from any one of its copies, and the
  * node before has nothing more to say. Told by the applier before the routes change; the rest happens on the loops of the sessions.
  */
-public final class InboxMover implements StateObserver, Inboxes {
+public final class InboxMover implements StateObserver, Inboxes, SessionMover {
     /** What could not be done is tried again after so long. */
     private static final long AGAIN_MILLIS = 20;
 
@@ -424,8 +426,8 @@ public final class InboxMover implements StateObserver, Inboxes {
         }
     }
 
-    /** Ends a session whose client the shared state knows elsewhere, or not at all. */
-    void takeOver(Session session) {
+    @Override
+    public void takeOver(Session session) {
         registry.remove(session);
         session.loop().execute(() -> session.end(ReasonCode.SESSION_TAKEN_OVER, "the session ended on another node"));
     }
@@ -600,12 +602,8 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     // ---- another state is behind the broker
 
-    /**
-     * A state takes the place of another one; before its routes do.
-     *
-     * @return whether the client of a session has copies, and this has seen to the session
-     */
-    boolean install(ClientRecord client, Session session) {
+    @Override
+    public boolean install(ClientRecord client, Session session) {
         InboxPlace place = client.inbox();
         if (place == null) {
             return false;

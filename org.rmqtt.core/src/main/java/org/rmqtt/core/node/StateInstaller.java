@@ -1,4 +1,4 @@
-package org.rmqtt.core.cluster.failover;
+package org.rmqtt.core.node;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +27,6 @@ public final class StateInstaller {
     private final Routing routing;
     private final ObligationRunner obligations;
 
-    private final InboxMover inboxes;
-
     /** For one node; {@code shells} makes a session without a connection. */
     public StateInstaller(
             long ownNode,
@@ -36,9 +34,7 @@ public final class StateInstaller {
             SessionRegistry registry,
             Function<String, Session> shells,
             Routing routing,
-            ObligationRunner obligations,
-            InboxMover inboxes) {
-        this.inboxes = inboxes;
+            ObligationRunner obligations) {
         this.ownNode = ownNode;
         this.loops = loops;
         this.registry = registry;
@@ -56,9 +52,13 @@ public final class StateInstaller {
      * @return what is to observe the state from now on
      */
     public StateObserver install(
-            BrokerState state, List<StateObserver> before, List<StateObserver> after, Runnable withRoutes) {
+            BrokerState state,
+            SessionMover mover,
+            List<StateObserver> before,
+            List<StateObserver> after,
+            Runnable withRoutes) {
         for (ClientRecord client : state.clients()) {
-            if (!inboxes.install(client, registry.get(client.clientId()))
+            if (!mover.install(client, registry.get(client.clientId()))
                     && client.owner().id() == ownNode) {
                 adopt(client, registry.getOrMake(client.clientId(), shells));
             }
@@ -66,7 +66,7 @@ public final class StateInstaller {
         for (Session session : registry.all()) {
             ClientRecord client = state.client(session.clientId());
             if (client == null || client.owner().id() != ownNode) {
-                inboxes.takeOver(session);
+                mover.takeOver(session);
             }
         }
         RoutingTable table = new RoutingTable(ownNode, loops.size(), registry::get, routing.indexes());
@@ -84,7 +84,7 @@ public final class StateInstaller {
     }
 
     /** Gives a session what the shared state says about its client. */
-    static void adopt(ClientRecord client, Session session) {
+    public static void adopt(ClientRecord client, Session session) {
         session.rebase(client.epoch());
         int subscriptions = client.subscriptions().size();
         int maxQueue = client.maxQueue();
