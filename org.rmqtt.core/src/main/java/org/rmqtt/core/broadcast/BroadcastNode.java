@@ -22,6 +22,7 @@ import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterParts;
 import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.memory.PeerLimit;
+import org.rmqtt.core.node.StandaloneLog;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
@@ -38,6 +39,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BroadcastNode.class);
 
     private final OwnNode host;
+    private final StandaloneLog standalone;
     private final Supplier<LoopContexts> gate;
     private final Inventory inventory;
     private final Map<Long, PeerNode.Known> known = new ConcurrentHashMap<>();
@@ -52,8 +54,14 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     private Terms terms;
 
     /** Before the node starts alone; the gate is asked for later. */
-    public BroadcastNode(ClusterParts parts, SessionServices services, Cluster cluster, Supplier<LoopContexts> gate) {
+    public BroadcastNode(
+            ClusterParts parts,
+            SessionServices services,
+            StandaloneLog standalone,
+            Cluster cluster,
+            Supplier<LoopContexts> gate) {
         this.gate = gate;
+        this.standalone = standalone;
         inventory = new Inventory(parts.env(), this::highestStamp);
         host = new OwnNode(
                 parts.nodeId(),
@@ -65,7 +73,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
                 new RetainedCopies(parts.env(), parts.retained(), parts.counters()),
                 parts.shells(),
                 parts.env().newExecutor("rmqtt-broadcast", 1));
-        cluster.observedAloneBy(state -> {
+        standalone.observeWith(state -> {
             inventory.follow(inventory.isOn() ? state : null);
             return inventory;
         });
@@ -134,7 +142,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
             return;
         }
         if (mesh == null) {
-            host.cluster().standaloneState().with(inventory::follow);
+            standalone.with(inventory::follow);
             mesh = new Mesh(
                     host,
                     gate.get(),

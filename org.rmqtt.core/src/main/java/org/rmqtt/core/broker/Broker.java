@@ -45,6 +45,8 @@ import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.ShownCounters;
+import org.rmqtt.core.node.LocalNode;
+import org.rmqtt.core.node.NodeParts;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.recovery.EndedSessions;
@@ -92,6 +94,7 @@ public final class Broker implements AutoCloseable {
     private final NodeDelivery nodeDelivery;
     private final DelayedMessages delayed;
     private final DelayedPacer delayedPacer;
+    private final LocalNode node;
     private final Cluster cluster;
     private final SessionServices services;
     private final List<LoopContext> contexts = new ArrayList<>();
@@ -161,10 +164,12 @@ public final class Broker implements AutoCloseable {
                 this::disconnectClients,
                 limits::reopen,
                 new PublisherHold(env, this::holdClients));
-        cluster = new Cluster(parts);
-        broadcast = new BroadcastNode(parts, services, cluster, this::gate);
-        keptClients = new PersistentClients(env, cluster.standaloneState());
-        cluster.keptBy(keptClients);
+        node = new LocalNode(
+                new NodeParts(env, nodeId, loops, log, routing, registry, parts.shells(), obligations, counters));
+        cluster = new Cluster(node, parts);
+        broadcast = new BroadcastNode(parts, services, node.standalone(), cluster, this::gate);
+        keptClients = new PersistentClients(env, node.standalone());
+        node.standalone().persistWith(keptClients);
         cluster.startAlone();
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
@@ -358,6 +363,11 @@ public final class Broker implements AutoCloseable {
         return events;
     }
 
+    /** The standalone state of the node. */
+    public LocalNode node() {
+        return node;
+    }
+
     /** The membership of the node. */
     public Cluster cluster() {
         return cluster;
@@ -426,6 +436,7 @@ public final class Broker implements AutoCloseable {
         connections.forEach(LoopConnections::stop);
         broadcast.close();
         cluster.close();
+        node.close();
         events.close();
     }
 
@@ -437,7 +448,7 @@ public final class Broker implements AutoCloseable {
             // that loop still reads publishes, which need the journal
             env.join(told);
         }
-        CompletableFuture<Void> applied = cluster.flushStandaloneLog();
+        CompletableFuture<Void> applied = node.standalone().flush();
         if (!applied.isDone()) {
             // the disconnects and their wills need the journal too
             env.await(applied.thenCompose(done -> Futures.flush(loops)), TimeUnit.SECONDS.toMillis(CLOSE_SECONDS));

@@ -29,15 +29,17 @@ import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.node.Imports;
+import org.rmqtt.core.node.LocalNode;
+import org.rmqtt.core.node.Operations;
+import org.rmqtt.core.node.RouteSweeper;
+import org.rmqtt.core.node.StandaloneLog;
 import org.rmqtt.core.node.StateInstaller;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
-import org.rmqtt.core.recovery.PersistentClients;
-import org.rmqtt.core.recovery.StandaloneState;
 import org.rmqtt.core.replication.ReplicaJournal;
 import org.rmqtt.core.session.ClusterSide;
-import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionReaper;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
@@ -54,11 +56,9 @@ import org.slf4j.LoggerFactory;
  * This node's {@link Membership}: it exchanges the log behind the running broker as a cluster's log comes and goes. Everything that
  * changes the membership is one of the {@link Operations}, except that the applier expels a node that was declared down.
  */
-public final class Cluster implements StateReplica.Watcher, AutoCloseable {
+public final class Cluster implements StateReplica.Watcher, StandaloneLog.Host, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long RETRY_MILLIS = 1000;
-    /** The logger of joining and leaving. */
-    static final String LOGGER = "org.rmqtt.core.cluster.LogExchange";
 
     private static final long DRAIN_MILLIS = 15_000;
     static final long LEAVE_MILLIS = 5000;
@@ -98,12 +98,12 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     private volatile Membership membership = new Membership.Standalone(false);
 
     /** A node that is alone and has no log yet: {@link #startAlone} gives it one. */
-    public Cluster(ClusterParts parts) {
+    public Cluster(LocalNode node, ClusterParts parts) {
         this.parts = parts;
         Environment env = parts.env();
-        this.thread = env.newExecutor("rmqtt-cluster", 1);
-        this.operations = new Operations(env, thread);
-        this.standalone = new StandaloneLog(this);
+        this.thread = node.operations().thread();
+        this.operations = node.operations();
+        this.standalone = node.standalone();
         this.replica = new StateReplica(env);
         this.zone = new NodeZone(replica);
         this.finalizer = new Finalizer(parts.nodeId(), env, thread, replica, this::membership, this::logStatus);
@@ -113,7 +113,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         this.liveness = new Liveness(parts.nodeId(), hub);
         this.retainedSync =
                 new RetainedSync(parts.retained(), hub, parts.loops().get(0), env::nanoTime);
-        this.reaper = new SessionReaper(env, parts.registry());
+        this.reaper = node.reaper();
         this.losses = new SessionLosses(
                 env, parts.log(), parts.counters(), parts.registry().drops());
         this.inboxes = new InboxMover(
@@ -131,8 +131,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                 () -> new Zones(replica.zones()),
                 thread);
         this.witnesses = new Witnesses(parts.env(), inboxes.kept().identity());
-        this.installer = new StateInstaller(
-                parts.nodeId(), parts.loops(), parts.registry(), parts.shells(), parts.routing(), parts.obligations());
+        this.installer = node.installer();
         this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.side(), parts.log()));
         this.joinHeartbeat = new JoinHeartbeat(env, liveness);
         this.capacity = new CapacityMonitor(this);
@@ -162,16 +161,6 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         return replica;
     }
 
-    /** Who keeps the state while this node is alone; before {@link #startAlone}. */
-    public void keptBy(PersistentClients newKept) {
-        standalone.persistWith(newKept);
-    }
-
-    /** Who else follows each state that this node has alone; before {@link #startAlone}. */
-    public void observedAloneBy(Function<BrokerState, StateObserver> observer) {
-        standalone.observeWith(observer);
-    }
-
     /** Whether another node is a member that has brought its sessions; any thread. */
     public boolean hasJoined(long node) {
         return hub.peer(node) != null && liveness.hasSpoken(node);
@@ -179,9 +168,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
 
     /** Begins with a log of this node only. */
     public void startAlone() {
-        standalone.reset(List.of());
-        standalone.install();
-        standalone.open();
+        standalone.start(this, inboxes);
         disks.scheduleSample();
     }
 
@@ -195,8 +182,8 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         return !withdrawal.isServing();
     }
 
-    /** {@code store} identifies the storage of this node's replicas. */
-    Command.NodeUp nodeUp(long instance, long store) {
+    @Override
+    public Command.NodeUp nodeUp(long instance, long store) {
         return new Command.NodeUp(
                 parts.nodeId(),
                 instance,
@@ -338,12 +325,6 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         standalone.open();
         transition(now -> new Membership.Standalone(now.hasLeft()));
         LOG.info("Node {} continues in standalone mode", parts.nodeId());
-    }
-
-    /** How the connection of a client has ended; null if it is connected, or has not been connected to this process. */
-    Session.Leaving leaving(String clientId) {
-        Session session = parts.registry().get(clientId);
-        return session == null || session.isOnline() ? null : session.leaving();
     }
 
     /** Changes the settings; any thread. */
@@ -519,17 +500,13 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     }
 
     /** A node that has lost its place in the cluster, or is to have one from its start, refuses new clients. */
-    void openGate() {
+    @Override
+    public void openGate() {
         if (membership instanceof Membership.Standalone) {
             standalone.open();
         } else {
             parts.log().open(RefusingLog.INSTANCE, parts.log().node());
         }
-    }
-
-    /** The state of this node while it is in no cluster. */
-    public StandaloneState standaloneState() {
-        return standalone;
     }
 
     /**
@@ -661,13 +638,6 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         return read;
     }
 
-    /** Completes when the standalone log has applied all commands so far; any thread. */
-    public CompletableFuture<Void> flushStandaloneLog() {
-        CompletableFuture<Void> applied = new CompletableFuture<>();
-        standalone.read(state -> applied.complete(null));
-        return applied;
-    }
-
     /** The cluster as this node sees it. */
     public CompletionStage<ClusterView> view() {
         return read(report::view);
@@ -679,6 +649,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     }
 
     /** Whether this node has a place in a cluster; any thread. */
+    @Override
     public boolean isMember() {
         return membership.isInCluster();
     }
@@ -733,6 +704,5 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     @Override
     public void close() {
         hub.close();
-        thread.shutdownNow();
     }
 }

@@ -8,6 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.node.Imports;
+import org.rmqtt.core.node.LocalNode;
+import org.rmqtt.core.node.Operations;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 final class JoinOperation {
-    private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
+    private static final Logger LOG = LoggerFactory.getLogger(LocalNode.LOGGER);
     private static final long REPLY_MILLIS = 10_000;
     private static final long BATCH_MILLIS = 30_000;
     private static final long GIVE_UP_MILLIS = 1000;
@@ -165,7 +168,7 @@ final class JoinOperation {
         if (returning != null) {
             // the news that a client has disconnected may have come while this node was down, and so reached nobody
             return importAll(returning.stream()
-                    .filter(each -> cluster.leaving(each.client().clientId()) == null)
+                    .filter(each -> cluster.standalone.leaving(each.client().clientId()) == null)
                     .toList());
         }
         return operations.then(cluster.standalone.seal(), () -> {

@@ -12,6 +12,9 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
 import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.node.Imports;
+import org.rmqtt.core.node.LocalNode;
+import org.rmqtt.core.node.Operations;
 import org.rmqtt.core.peer.LaneSet;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 final class LeaveOperation {
-    private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
+    private static final Logger LOG = LoggerFactory.getLogger(LocalNode.LOGGER);
 
     /** The whole operation must fit into five seconds, or fifteen if the process is ending. */
     private static final long LEAVE_MILLIS = 4500;

@@ -3,6 +3,7 @@ package org.rmqtt.core.cluster;
 import java.util.List;
 import java.util.function.Supplier;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
+import org.rmqtt.core.node.Imports;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command.NodeRef;

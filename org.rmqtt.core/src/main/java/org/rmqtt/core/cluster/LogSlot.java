@@ -6,6 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.core.node.Operations;
 import org.rmqtt.state.Command.NodeRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

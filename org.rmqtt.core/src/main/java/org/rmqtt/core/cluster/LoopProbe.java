@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.node.Operations;
 
 /** Measures how far the slowest session loop lags, with one task per loop at a time. Confined to the cluster's thread. */
 final class LoopProbe {

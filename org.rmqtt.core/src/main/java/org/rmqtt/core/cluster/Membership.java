@@ -3,6 +3,7 @@ package org.rmqtt.core.cluster;
 import java.util.List;
 import java.util.Optional;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
+import org.rmqtt.core.node.Imports;
 import org.rmqtt.state.Command.NodeRef;
 
 /** The place of this node in a cluster. Each state is immutable, and has the data that exists only in that state. */

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.node.LocalNode;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * are never merged, so the import would drop one of the two. Confined to the cluster's thread, except for {@link #reason}.
  */
 final class QueueConflicts {
-    private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
+    private static final Logger LOG = LoggerFactory.getLogger(LocalNode.LOGGER);
     private static final long TIMEOUT_MILLIS = 10_000;
 
     private final Cluster cluster;

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.node.Operations;
 import org.rmqtt.core.replication.StorageIdentity;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.WitnessProto;

@@ -219,7 +219,7 @@ class AbsentStorageTest extends ClusterScenario {
         node.disk().setSyncFailures(100);
         operate(node::startStorage);
 
-        broker(1).cluster().observedAloneBy(recovered -> {
+        broker(1).node().standalone().observeWith(recovered -> {
             setStalled(1, true);
             cluster.scheduler().afterMillis(500, () -> setStalled(1, false));
             return new StateObserver() {};

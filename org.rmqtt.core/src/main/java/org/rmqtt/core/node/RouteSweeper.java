@@ -1,4 +1,4 @@
-package org.rmqtt.core.cluster;
+package org.rmqtt.core.node;
 
 import java.util.concurrent.Executor;
 import org.rmqtt.core.env.Environment;
@@ -8,7 +8,7 @@ import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.StateObserver;
 
 /** Removes the routes of large sessions that have ended, in slices between commands. Runs while nothing else is applied. */
-final class RouteSweeper implements StateObserver {
+public final class RouteSweeper implements StateObserver {
     private static final int SLICE_COST = 4096;
 
     private final Routing routing;
@@ -18,14 +18,14 @@ final class RouteSweeper implements StateObserver {
     private boolean isScheduled;
 
     /** {@code applier} runs a task later, while nothing is applied. */
-    RouteSweeper(Routing routing, Executor applier, Environment env) {
+    public RouteSweeper(Routing routing, Executor applier, Environment env) {
         this.routing = routing;
         this.applier = applier;
         this.sliceCost = env.batchLimit(SLICE_COST);
     }
 
     /** Takes over the removals of the current table; this must observe the state after that table. */
-    void attach() {
+    public void attach() {
         routing.current().deferRemovalsAbove(sliceCost);
     }
 

@@ -1,4 +1,4 @@
-package org.rmqtt.core.cluster;
+package org.rmqtt.core.node;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,13 +11,13 @@ import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.Obligation;
 
 /** What a node owns in one log, said so that it can go into another. */
-final class Imports {
+public final class Imports {
     private Imports() {}
 
     /** One session, not yet said for any log. */
-    record Session(ClientRecord client, Obligation pendingWill, List<Command.Filter> filters, boolean online) {
+    public record Session(ClientRecord client, Obligation pendingWill, List<Command.Filter> filters, boolean online) {
         /** Whether nobody stores the QoS 1 and 2 messages for this client while its node is down. */
-        boolean missesMessages() {
+        public boolean missesMessages() {
             return client.inbox() == null
                     && !InnerIds.isReserved(client.clientId())
                     && filters.stream().anyMatch(filter -> filter.options().qos() != QoS.AT_MOST_ONCE);
@@ -29,7 +29,7 @@ final class Imports {
         }
 
         /** For a cluster, which must not take it for a repeat of what an earlier incarnation has imported. */
-        Command.Import joining(NodeRef origin, boolean returning, long nowMillis) {
+        public Command.Import joining(NodeRef origin, boolean returning, long nowMillis) {
             return command(origin, client.connectionId() + origin.incarnation(), returning, nowMillis);
         }
 
@@ -53,7 +53,7 @@ final class Imports {
     }
 
     /** The sessions of a node, as they are now; call it while nothing is applied. */
-    static List<Session> of(BrokerState state, NodeRef node, boolean onlineOnly) {
+    public static List<Session> of(BrokerState state, NodeRef node, boolean onlineOnly) {
         List<Session> sessions = new ArrayList<>();
         for (ClientRecord client : state.clients()) {
             if (client.owner().equals(node) && (!onlineOnly || state.leavesWithOwner(client))) {

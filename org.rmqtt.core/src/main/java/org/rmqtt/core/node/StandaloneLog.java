@@ -1,4 +1,4 @@
-package org.rmqtt.core.cluster;
+package org.rmqtt.core.node;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +15,7 @@ import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.recovery.StandaloneState;
 import org.rmqtt.core.session.Inboxes;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionReaper;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
@@ -24,13 +25,27 @@ import org.rmqtt.state.StateObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state and the log of this node while it is in no cluster. Confined to the cluster's thread, except for {@link #read} and the public methods. */
-final class StandaloneLog implements StandaloneState, Inboxes {
-    private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
+/** The state and the log of this node while it is in no cluster. Confined to the cluster's thread, except for {@link #read}, {@link #flush} and the methods of its interfaces. */
+public final class StandaloneLog implements StandaloneState, Inboxes {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalNode.LOGGER);
     private static final long LOOPS_MILLIS = 10_000;
 
-    private final Cluster cluster;
-    private final ClusterParts parts;
+    /** What the standalone log asks of the cluster that may replace it. */
+    public interface Host {
+        /** Whether the node's sessions are in a cluster's state, and not in this one. */
+        boolean isMember();
+
+        /** Lets commands through again after this log was sealed: to this log, or to one that refuses them. */
+        void openGate();
+
+        /** The command that registers this node in a state; {@code store} identifies the storage of its replicas. */
+        Command.NodeUp nodeUp(long instance, long store);
+    }
+
+    private final NodeParts parts;
+    private final Operations operations;
+    private final StateInstaller installer;
+    private final SessionReaper reaper;
     private BrokerState state;
     private volatile LocalLog log;
 
@@ -44,16 +59,42 @@ final class StandaloneLog implements StandaloneState, Inboxes {
     private long unclaimedUpTo;
 
     // set before the first state is installed
+    private Host host;
+    private SessionMover mover;
     private Optional<PersistentClients> persistence = Optional.empty();
     private Function<BrokerState, StateObserver> observer = next -> new StateObserver() {};
 
-    StandaloneLog(Cluster cluster) {
-        this.cluster = cluster;
-        this.parts = cluster.parts;
+    StandaloneLog(NodeParts parts, Operations operations, StateInstaller installer, SessionReaper reaper) {
+        this.parts = parts;
+        this.operations = operations;
+        this.installer = installer;
+        this.reaper = reaper;
+    }
+
+    /** Installs an empty state, and accepts commands. */
+    public void start(Host newHost, SessionMover newMover) {
+        host = newHost;
+        mover = newMover;
+        reset(List.of());
+        install();
+        open();
+    }
+
+    /** Completes when all commands so far are applied; any thread. */
+    public CompletableFuture<Void> flush() {
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        read(current -> applied.complete(null));
+        return applied;
+    }
+
+    /** How the connection of a client has ended; null if it is connected, or has not been connected to this process. */
+    public Session.Leaving leaving(String clientId) {
+        Session session = parts.registry().get(clientId);
+        return session == null || session.isOnline() ? null : session.leaving();
     }
 
     /** Reads the state while nothing is applied; any thread. */
-    void read(Consumer<BrokerState> reader) {
+    public void read(Consumer<BrokerState> reader) {
         log.execute(() -> reader.accept(readable));
     }
 
@@ -64,24 +105,26 @@ final class StandaloneLog implements StandaloneState, Inboxes {
         return current != null && current.client(clientId) == null;
     }
 
-    void persistWith(PersistentClients clients) {
+    /** Sets who persists the state; before {@link #start}. */
+    public void persistWith(PersistentClients clients) {
         persistence = Optional.of(clients);
     }
 
-    void observeWith(Function<BrokerState, StateObserver> newObserver) {
+    /** Sets who else observes each state; before {@link #start}. */
+    public void observeWith(Function<BrokerState, StateObserver> newObserver) {
         observer = newObserver;
     }
 
     /** The cluster's state has the sessions now. */
-    void dropPersisted() {
+    public void dropPersisted() {
         persistence.ifPresent(PersistentClients::leave);
         persistence.ifPresent(PersistentClients::moved);
     }
 
     @Override
     public void with(Consumer<BrokerState> action) {
-        parts.env().join(cluster.operations.submit(() -> {
-            if (cluster.isMember()) {
+        parts.env().join(operations.submit(() -> {
+            if (host.isMember()) {
                 action.accept(null);
                 return Operations.DONE;
             }
@@ -91,12 +134,12 @@ final class StandaloneLog implements StandaloneState, Inboxes {
 
     @Override
     public void refill(Filler filler) {
-        parts.env().join(cluster.operations.submit(() -> {
-            if (cluster.isMember()) {
+        parts.env().join(operations.submit(() -> {
+            if (host.isMember()) {
                 return Operations.DONE;
             }
             parts.obligations().hold();
-            return seal().thenRunAsync(() -> recover(filler), cluster.thread);
+            return seal().thenRunAsync(() -> recover(filler), operations.thread());
         }));
     }
 
@@ -106,7 +149,7 @@ final class StandaloneLog implements StandaloneState, Inboxes {
     }
 
     /** Lets commands through to this log. */
-    void open() {
+    public void open() {
         if (isSealed) {
             renewLog();
             parts.log().open(log, self);
@@ -118,7 +161,7 @@ final class StandaloneLog implements StandaloneState, Inboxes {
     private void renewLog() {
         log = new LocalLog(
                 state,
-                cluster.thread,
+                operations.thread(),
                 parts.env().batchLimit(LocalLog.BUDGET),
                 () -> parts.counters().add(Counter.COMMAND_BUSY),
                 () -> persistence.map(PersistentClients::awaited).orElse(null));
@@ -127,7 +170,7 @@ final class StandaloneLog implements StandaloneState, Inboxes {
     }
 
     /** Ends this log, and lets the loops finish what it has told them; later commands wait at the gate. */
-    CompletableFuture<Void> seal() {
+    public CompletableFuture<Void> seal() {
         parts.log().close();
         CompletableFuture<Void> sealed = new CompletableFuture<>();
         if (isSealed) {
@@ -136,45 +179,43 @@ final class StandaloneLog implements StandaloneState, Inboxes {
             isSealed = true;
             log.seal(parts.log()::submit, () -> sealed.complete(null));
         }
-        return cluster.operations.then(sealed, this::flushLoops);
+        return operations.then(sealed, this::flushLoops);
     }
 
     /** Completes when every loop has run what it has been given. */
-    CompletableFuture<Void> flushLoops() {
-        return cluster.operations
-                .within(Futures.flush(parts.loops()), LOOPS_MILLIS)
-                .thenAccept(isInTime -> {
-                    if (!isInTime) {
-                        LOG.warn("A session loop has been unresponsive for {} ms", LOOPS_MILLIS);
-                    }
-                });
+    public CompletableFuture<Void> flushLoops() {
+        return operations.within(Futures.flush(parts.loops()), LOOPS_MILLIS).thenAccept(isInTime -> {
+            if (!isInTime) {
+                LOG.warn("A session loop has been unresponsive for {} ms", LOOPS_MILLIS);
+            }
+        });
     }
 
     /** The sessions; the log must be sealed. */
-    List<Imports.Session> sessions() {
+    public List<Imports.Session> sessions() {
         return Imports.of(state, self, false);
     }
 
     /** The wills that no returning client can discard any more. */
-    List<Obligation> dueWills() {
+    public List<Obligation> dueWills() {
         return state.obligations().stream()
                 .filter(each -> each.isWill() && !each.equals(state.pendingWill(each.clientId())))
                 .toList();
     }
 
     /** Whether a session is from an earlier process, and its client has not connected to this one. */
-    boolean isUnclaimed(Imports.Session session) {
+    public boolean isUnclaimed(Imports.Session session) {
         return session.client().epoch() <= unclaimedUpTo;
     }
 
     /** Starts over with a state that has these sessions. The gate stays as it is. */
-    void reset(List<Imports.Session> sessions) {
+    public void reset(List<Imports.Session> sessions) {
         begin();
         unclaimedUpTo = 0;
         importAll(sessions);
         for (Imports.Session each : sessions) {
             String clientId = each.client().clientId();
-            Session.Leaving leaving = cluster.leaving(clientId);
+            Session.Leaving leaving = leaving(clientId);
             // the cluster may no longer have accepted the news that a client has disconnected
             if (leaving != null) {
                 apply(new Command.Disconnected(
@@ -198,22 +239,22 @@ final class StandaloneLog implements StandaloneState, Inboxes {
         unclaimedUpTo = state.appliedIndex();
         importAll(here);
         install(wills);
-        cluster.openGate();
+        host.openGate();
     }
 
     /** Puts the state of {@link #reset} behind the broker. */
-    void install() {
+    public void install() {
         install(List.of());
     }
 
     private void install(List<Obligation> wills) {
-        List<StateObserver> after = new ArrayList<>(List.of(cluster.reaper, observer.apply(state)));
+        List<StateObserver> after = new ArrayList<>(List.of(reaper, observer.apply(state)));
         persistence.ifPresent(clients -> clients.follow(state));
         persistence.ifPresent(after::add);
-        RouteSweeper sweeper =
-                new RouteSweeper(parts.routing(), task -> cluster.thread.execute(() -> log.execute(task)), parts.env());
+        RouteSweeper sweeper = new RouteSweeper(
+                parts.routing(), task -> operations.thread().execute(() -> log.execute(task)), parts.env());
         after.add(sweeper);
-        state.observe(cluster.installer.install(state, cluster.inboxes, List.of(), after, () -> {}));
+        state.observe(installer.install(state, mover, List.of(), after, () -> {}));
         sweeper.attach();
         parts.obligations().reset(state, wills);
         persistence.ifPresent(PersistentClients::moved);
@@ -223,7 +264,7 @@ final class StandaloneLog implements StandaloneState, Inboxes {
     private void begin() {
         BrokerState next = new BrokerState(new StateObserver() {});
         // nobody hears of the store, whose number may still come with the journal
-        Command up = cluster.nodeUp(parts.env().nanoTime(), 0);
+        Command up = host.nodeUp(parts.env().nanoTime(), 0);
         self = ((CommandReply.Up) next.apply(BrokerState.FIRST_STANDALONE_INDEX, up)).node();
         state = next;
         isSealed = true;

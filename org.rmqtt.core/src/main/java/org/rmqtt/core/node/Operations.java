@@ -1,4 +1,4 @@
-package org.rmqtt.core.cluster;
+package org.rmqtt.core.node;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,27 +14,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the operations that change the node's {@link Membership}, one after the other. An operation is a chain of steps on the
+ * Runs the operations that change the node's state or membership, one after the other. An operation is a chain of steps on the
  * cluster's thread; no step blocks, so heartbeats and queries continue in between. Thread-safe.
  */
-final class Operations {
-    private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
+public final class Operations {
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.cluster.Cluster");
     private static final long POLL_MILLIS = 10;
 
     /** A step without a result that is done already. */
-    static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    public static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final Environment env;
     private final ScheduledExecutorService thread;
     private CompletableFuture<?> last = DONE;
 
-    Operations(Environment env, ScheduledExecutorService thread) {
+    public Operations(Environment env, ScheduledExecutorService thread) {
         this.env = env;
         this.thread = thread;
     }
 
+    /** The thread of the steps. */
+    public ScheduledExecutorService thread() {
+        return thread;
+    }
+
     /** Starts an operation when all earlier ones have finished. */
-    synchronized CompletableFuture<Void> submit(Supplier<CompletableFuture<Void>> operation) {
+    public synchronized CompletableFuture<Void> submit(Supplier<CompletableFuture<Void>> operation) {
         CompletableFuture<Void> done = then(last, operation);
         last = done.exceptionally(failure -> {
             LOG.error("A change of this node's cluster membership failed", failure);
@@ -44,7 +49,7 @@ final class Operations {
     }
 
     /** The same for an operation of one step. */
-    CompletableFuture<Void> run(Runnable step) {
+    public CompletableFuture<Void> run(Runnable step) {
         return submit(() -> {
             step.run();
             return DONE;
@@ -52,12 +57,12 @@ final class Operations {
     }
 
     /** Continues on the cluster's thread after a step. */
-    <T> CompletableFuture<T> then(CompletableFuture<?> step, Supplier<CompletableFuture<T>> next) {
+    public <T> CompletableFuture<T> then(CompletableFuture<?> step, Supplier<CompletableFuture<T>> next) {
         return step.thenComposeAsync(ignored -> next.get(), thread);
     }
 
     /** Runs steps in order. */
-    CompletableFuture<Void> inOrder(List<Supplier<CompletableFuture<?>>> steps) {
+    public CompletableFuture<Void> inOrder(List<Supplier<CompletableFuture<?>>> steps) {
         CompletableFuture<?> chain = DONE;
         for (Supplier<CompletableFuture<?>> step : steps) {
             chain = then(chain, () -> step.get().thenRun(() -> {}));
@@ -66,12 +71,12 @@ final class Operations {
     }
 
     /** Completes when a stage does, however it does, or after a timeout. */
-    CompletableFuture<Boolean> within(CompletionStage<?> stage, long timeoutMillis) {
+    public CompletableFuture<Boolean> within(CompletionStage<?> stage, long timeoutMillis) {
         return env.withTimeout(stage.handle((result, failure) -> true).toCompletableFuture(), false, timeoutMillis);
     }
 
     /** Polls a condition; false if it does not hold by the deadline. */
-    CompletableFuture<Boolean> until(Supplier<CompletableFuture<Boolean>> condition, long deadlineNanos) {
+    public CompletableFuture<Boolean> until(Supplier<CompletableFuture<Boolean>> condition, long deadlineNanos) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         poll(condition, deadlineNanos, result);
         return result;
@@ -91,19 +96,19 @@ final class Operations {
     }
 
     /** Submits a command; completes with its reply, or with null after a timeout. */
-    CompletableFuture<CommandReply> ask(StateLog log, Command command, long timeoutMillis) {
+    public CompletableFuture<CommandReply> ask(StateLog log, Command command, long timeoutMillis) {
         CompletableFuture<CommandReply> reply = new CompletableFuture<>();
         log.submit(command, reply::complete);
         return env.withTimeout(reply, null, timeoutMillis);
     }
 
     /** The deadline after so many milliseconds. */
-    long in(long millis) {
+    public long in(long millis) {
         return env.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
     /** The milliseconds until a deadline; not negative. */
-    long millisUntil(long deadlineNanos) {
+    public long millisUntil(long deadlineNanos) {
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - env.nanoTime()));
     }
 }
