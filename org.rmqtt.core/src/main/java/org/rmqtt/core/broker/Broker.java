@@ -173,7 +173,7 @@ public final class Broker implements AutoCloseable {
         cluster.startAlone();
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
-        feeds = new Feeds(nodeId, loops, gate, cluster);
+        feeds = new Feeds(env, nodeId, loops, gate, routing, cluster, cluster);
         delayed.replicateTo(feeds.delayed());
         keptRetained = new PersistentRetained(retained);
         EndedSessions ended = new EndedSessions(contexts.get(0).clientEvents().drops()::droppedByRecovery);

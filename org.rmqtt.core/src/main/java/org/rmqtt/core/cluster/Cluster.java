@@ -1,5 +1,6 @@
 package org.rmqtt.core.cluster;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,10 +32,12 @@ import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.node.Imports;
 import org.rmqtt.core.node.LocalNode;
+import org.rmqtt.core.node.MembershipView;
 import org.rmqtt.core.node.Operations;
 import org.rmqtt.core.node.RouteSweeper;
 import org.rmqtt.core.node.StandaloneLog;
 import org.rmqtt.core.node.StateInstaller;
+import org.rmqtt.core.node.StateReader;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
@@ -56,7 +59,8 @@ import org.slf4j.LoggerFactory;
  * This node's {@link Membership}: it exchanges the log behind the running broker as a cluster's log comes and goes. Everything that
  * changes the membership is one of the {@link Operations}, except that the applier expels a node that was declared down.
  */
-public final class Cluster implements StateReplica.Watcher, StandaloneLog.Host, AutoCloseable {
+public final class Cluster
+        implements StateReplica.Watcher, StandaloneLog.Host, MembershipView, StateReader, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long RETRY_MILLIS = 1000;
 
@@ -342,7 +346,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneLog.Host, 
         transition(Membership::stopped);
     }
 
-    /** Whether what this node acknowledges is the cluster's concern; it still is while the node drains. Any thread. */
+    @Override
     public boolean acknowledgesForCluster() {
         Membership now = membership;
         return (now.isInCluster() || now.isLeaving()) && (!now.hasLeft() || settings.drainsOnStop());
@@ -626,7 +630,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneLog.Host, 
                         ReplyHandler.NONE);
     }
 
-    /** Reads the state of now while nothing is applied; any thread. */
+    @Override
     public <T> CompletionStage<T> read(Function<BrokerState, T> reader) {
         CompletableFuture<T> read = new CompletableFuture<>();
         Membership now = membership;
@@ -648,13 +652,12 @@ public final class Cluster implements StateReplica.Watcher, StandaloneLog.Host, 
         readiness.explainedBy(text);
     }
 
-    /** Whether this node has a place in a cluster; any thread. */
     @Override
     public boolean isMember() {
         return membership.isInCluster();
     }
 
-    /** Whether this node is no longer a member, but its commands may still go to the cluster's log; any thread. */
+    @Override
     public boolean isLeaving() {
         return membership.isLeaving();
     }
@@ -671,7 +674,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneLog.Host, 
         return now instanceof Membership.Waiting || now instanceof Membership.Joining;
     }
 
-    /** The members in the log's configuration, whether they are up or not; empty while that is unknown. Any thread. */
+    @Override
     public Set<Long> members() {
         CommandLog current = log();
         return current == null
@@ -681,9 +684,14 @@ public final class Cluster implements StateReplica.Watcher, StandaloneLog.Host, 
                         .collect(Collectors.toSet());
     }
 
-    /** The limit that the memory of the other members sets; any thread. */
+    @Override
     public PeerLimit peerLimit() {
         return liveness.peerLimit();
+    }
+
+    @Override
+    public Collection<NodeRef> peers() {
+        return hub.peers();
     }
 
     /** The copies of inboxes that this node keeps for others. */

@@ -13,8 +13,8 @@ import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
-import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.node.MembershipView;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.InnerIds;
 
@@ -28,7 +28,7 @@ final class DelayedReplicas implements DelayedMessages.Replicas {
     private final String clientId;
     private final SessionLoop home;
     private final LoopContexts gate;
-    private final Cluster cluster;
+    private final MembershipView cluster;
     private final Queue<Unstored> queue = new ArrayDeque<>();
 
     /** Null while there is none. */
@@ -36,7 +36,7 @@ final class DelayedReplicas implements DelayedMessages.Replicas {
 
     private record Unstored(Message message, long dueMillis, Consumer<Boolean> done) {}
 
-    DelayedReplicas(long node, SessionLoop home, LoopContexts gate, Cluster cluster) {
+    DelayedReplicas(long node, SessionLoop home, LoopContexts gate, MembershipView cluster) {
         this.clientId = InnerIds.delayed(node);
         this.home = home;
         this.gate = gate;

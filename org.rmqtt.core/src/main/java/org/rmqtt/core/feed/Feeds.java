@@ -24,8 +24,11 @@ import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.lease.Mailbox;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.core.client.LoopContexts;
-import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.node.MembershipView;
+import org.rmqtt.core.node.StateReader;
+import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.state.BrokerState;
@@ -54,7 +57,10 @@ public final class Feeds {
     private final List<SessionLoop> loops;
     private final SessionLoop loop;
     private final LoopContexts gate;
-    private final Cluster cluster;
+    private final Environment env;
+    private final Routing routing;
+    private final MembershipView cluster;
+    private final StateReader states;
     private final DelayedReplicas delayed;
     private final Map<String, NodeFeed> open = new ConcurrentHashMap<>();
     private final Map<String, Retiring> retiring = new HashMap<>();
@@ -71,7 +77,17 @@ public final class Feeds {
     private record Retiring(String name, Seat seat, boolean isCommon) {}
 
     /** Nothing connects before {@link #begin}. */
-    public Feeds(long self, List<SessionLoop> loops, LoopContexts gate, Cluster cluster) {
+    public Feeds(
+            Environment env,
+            long self,
+            List<SessionLoop> loops,
+            LoopContexts gate,
+            Routing routing,
+            MembershipView cluster,
+            StateReader states) {
+        this.env = env;
+        this.routing = routing;
+        this.states = states;
         this.self = self;
         this.loops = loops;
         this.loop = loops.get(0);
@@ -102,7 +118,7 @@ public final class Feeds {
         leaving = apart;
         try {
             if (delayed.release() || made.get() > 0) {
-                this.cluster.hub().env().await(new CompletableFuture<>(), NOTICE_MILLIS);
+                env.await(new CompletableFuture<>(), NOTICE_MILLIS);
             }
             if (begun.isDone() && !open.isEmpty()) {
                 poke();
@@ -115,8 +131,7 @@ public final class Feeds {
     }
 
     private void await(CompletableFuture<Void> done, String what) {
-        if (!cluster.hub().env().await(done, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS))
-                || done.isCompletedExceptionally()) {
+        if (!env.await(done, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS)) || done.isCompletedExceptionally()) {
             LOG.warn("{} although some plug-in feeds are not subscribed yet", what);
         }
     }
@@ -131,7 +146,7 @@ public final class Feeds {
     }
 
     RoutingTable routing() {
-        return cluster.hub().routing();
+        return routing.current();
     }
 
     /** Completes when the node has what was stored. */
@@ -202,7 +217,7 @@ public final class Feeds {
 
     /** See {@code BrokerRuntime}. */
     public void retire(String prefix) {
-        begun.thenCompose(nothing -> cluster.read(state -> subscribed(state, prefix)))
+        begun.thenCompose(nothing -> states.read(state -> subscribed(state, prefix)))
                 .thenAcceptAsync(
                         found -> {
                             found.forEach(each -> retiring.putIfAbsent(each.seat.clientId(), each));
@@ -265,7 +280,7 @@ public final class Feeds {
         boolean isMember = cluster.isMember();
         // as a node that is alone, it would unsubscribe the common queues, which the other nodes still fill
         boolean isLeaving = cluster.isLeaving();
-        cluster.read(state -> Sight.of(state, clientIds))
+        states.read(state -> Sight.of(state, clientIds))
                 .whenCompleteAsync(
                         (sight, failure) -> {
                             isLooking = false;

@@ -22,8 +22,8 @@ import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
-import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.MessageTime;
+import org.rmqtt.core.node.MembershipView;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.MessageSink;
 import org.rmqtt.core.topic.DirectTopics;
@@ -43,7 +43,7 @@ final class NodeMailbox implements Mailbox {
 
     private final LoopContext context;
     private final LoopContexts gate;
-    private final Cluster cluster;
+    private final MembershipView cluster;
     private final String name;
     private final Origin origin;
     private final Consumer<Mail> receiver;
@@ -97,7 +97,7 @@ final class NodeMailbox implements Mailbox {
         public void resumeReading() {}
     }
 
-    NodeMailbox(LoopContext context, LoopContexts gate, Cluster cluster, String name, Consumer<Mail> receiver) {
+    NodeMailbox(LoopContext context, LoopContexts gate, MembershipView cluster, String name, Consumer<Mail> receiver) {
         long self = context.services().node().id();
         this.context = context;
         this.gate = gate;
@@ -127,7 +127,7 @@ final class NodeMailbox implements Mailbox {
     public SortedSet<Long> peers() {
         SortedSet<Long> ids = new TreeSet<>();
         if (cluster.isMember()) {
-            cluster.hub().peers().forEach(peer -> ids.add(peer.id()));
+            cluster.peers().forEach(peer -> ids.add(peer.id()));
         }
         return ids;
     }
