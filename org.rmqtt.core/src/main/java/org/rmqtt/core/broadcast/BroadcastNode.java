@@ -159,6 +159,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
         queues().filter(peer -> !known.containsKey(peer)).forEach(peer -> {
             LOG.warn("Node {} is no longer in the peer list; dropping the messages queued for it", peer);
             new Termination(
+                            host.env(),
                             host.cluster(),
                             host.services().registry(),
                             host.services().log())

@@ -222,7 +222,14 @@ public final class BrokerComponent {
         offer(context, ConnectionGate.class, broker.gate());
         offer(context, AccessControl.class, broker.gate().access());
         offer(context, BrokerRuntime.class, runtime);
-        offer(context, SettingsLog.class, new ReplicatedSettings(broker.cluster()));
+        offer(
+                context,
+                SettingsLog.class,
+                new ReplicatedSettings(
+                        broker.env(),
+                        broker.cluster(),
+                        broker.cluster().stateMachine(),
+                        broker.node().operations()));
         offer(context, AlarmSource.class, broker.cluster().finalizer());
         offer(context, HooksHolder.class, broker::hooks);
         offer(context, EventsHolder.class, broker::events);

@@ -190,6 +190,7 @@ final class NodeRuntime implements BrokerRuntime {
     public CompletionStage<Boolean> kick(String clientId) {
         Session session = broker.registry().get(clientId);
         return new Termination(
+                        broker.env(),
                         broker.cluster(),
                         broker.services().registry(),
                         broker.services().log())
@@ -360,7 +361,9 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<Integer> giveUp(Collection<Long> nodes) {
-        return new GivingUp(broker.cluster()).of(nodes);
+        return new GivingUp(
+                        broker.env(), broker.cluster()::read, broker.cluster().stateMachine())
+                .of(nodes);
     }
 
     @Override

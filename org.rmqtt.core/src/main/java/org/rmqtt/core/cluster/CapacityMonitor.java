@@ -9,9 +9,11 @@ import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.capacity.ReportedCapacity;
 import org.rmqtt.core.capacity.Resource;
+import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.StorageProbe;
+import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.state.Command.NodeRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +25,9 @@ import org.slf4j.LoggerFactory;
 final class CapacityMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CapacityMonitor.class);
 
-    private final Cluster cluster;
+    private final long nodeId;
+    private final PeerHub hub;
+    private final InboxMover inboxes;
     private final Environment env;
     private final NodeJournal journal;
     private final SessionLoop loop;
@@ -35,11 +39,13 @@ final class CapacityMonitor {
 
     private volatile Capacity own = Capacity.AVAILABLE;
 
-    CapacityMonitor(Cluster cluster) {
-        this.cluster = cluster;
-        this.env = cluster.parts.env();
-        this.journal = cluster.parts.nodeDelivery().journal();
-        this.loop = cluster.parts.loops().get(0);
+    CapacityMonitor(ClusterParts parts, PeerHub hub, InboxMover inboxes) {
+        this.nodeId = parts.nodeId();
+        this.hub = hub;
+        this.inboxes = inboxes;
+        this.env = parts.env();
+        this.journal = parts.nodeDelivery().journal();
+        this.loop = parts.loops().get(0);
         this.probe = new StorageProbe(journal);
         journal.whenFull(() -> {
             if (!own.rejects()) {
@@ -57,7 +63,7 @@ final class CapacityMonitor {
         }
         refresh();
         if (!journal.clusterCapacity().isAvailable()) {
-            cluster.inboxes.reviewCapacity();
+            inboxes.reviewCapacity();
         }
     }
 
@@ -72,12 +78,12 @@ final class CapacityMonitor {
     private void sample() {
         isSampleDue.set(false);
         own = probe.sample();
-        cluster.hub.lanes(loop).report(new Resource.Storage(), own);
+        hub.lanes(loop).report(new Resource.Storage(), own);
         refresh();
     }
 
     synchronized void onReport(long node, Capacity capacity) {
-        NodeRef peer = cluster.hub.peer(node);
+        NodeRef peer = hub.peer(node);
         if (peer != null) {
             reports.computeIfAbsent(peer, key -> new ReportedCapacity()).set(capacity, env);
             refresh();
@@ -86,26 +92,25 @@ final class CapacityMonitor {
 
     /** Recomputes the view from the reports and the members. */
     synchronized void refresh() {
-        reports.keySet().retainAll(cluster.hub.peers());
-        Map<Long, Capacity> nodes = new TreeMap<>(Map.of(cluster.parts.nodeId(), own));
-        for (NodeRef peer : cluster.hub.peers()) {
+        reports.keySet().retainAll(hub.peers());
+        Map<Long, Capacity> nodes = new TreeMap<>(Map.of(nodeId, own));
+        for (NodeRef peer : hub.peers()) {
             ReportedCapacity reported = reports.get(peer);
             nodes.put(peer.id(), reported == null ? Capacity.AVAILABLE : reported.get(env));
         }
         ClusterCapacity before = journal.clusterCapacity();
         ClusterCapacity now = !journal.isReplicated() || nodes.values().stream().allMatch(Capacity.AVAILABLE::equals)
                 ? ClusterCapacity.AVAILABLE
-                : new ClusterCapacity(
-                        cluster.parts.nodeId(), nodes, cluster.inboxes.policy().minReplicas());
+                : new ClusterCapacity(nodeId, nodes, inboxes.policy().minReplicas());
         if (!now.equals(before)) {
             journal.setClusterCapacity(now);
-            cluster.inboxes.reviewCapacity();
+            inboxes.reviewCapacity();
             loop.execute(() -> logChanges(before, now));
         }
     }
 
     private void logChanges(ClusterCapacity before, ClusterCapacity now) {
-        for (NodeRef peer : cluster.hub.peers()) {
+        for (NodeRef peer : hub.peers()) {
             boolean rejects = now.of(peer.id()).rejects();
             if (rejects && !before.of(peer.id()).rejects()) {
                 LOG.warn(

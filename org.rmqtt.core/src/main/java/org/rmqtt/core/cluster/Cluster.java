@@ -11,7 +11,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.ZoneReport;
@@ -70,6 +69,7 @@ public final class Cluster
 
     final ClusterParts parts;
     final StateReplica replica;
+    final MemberState memberState;
     final PeerHub hub;
     final Liveness liveness;
     final RetainedSync retainedSync;
@@ -88,18 +88,15 @@ public final class Cluster
     final CapacityMonitor capacity;
     final NodeZone zone;
     final Finalizer finalizer;
-    final MemberReadiness readiness = new MemberReadiness(this);
+    final MemberReadiness readiness;
     final ClusterReport report = new ClusterReport(this);
-    final UnreplicatedData unreplicated = new UnreplicatedData(this);
-    final QueueConflicts conflicts = new QueueConflicts(this);
+    final UnreplicatedData unreplicated;
+    final QueueConflicts conflicts;
     final ClientDrain clientDrain = new ClientDrain(this);
-    final DiskReports diskReports = new DiskReports(this);
-    final DiskWithdrawal withdrawal = new DiskWithdrawal(this);
-    private final DiskMonitor disks = new DiskMonitor(this);
+    final DiskReports diskReports;
+    final DiskWithdrawal withdrawal;
+    private final DiskMonitor disks;
     private final LogSlot slot = new LogSlot(this);
-    private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
-    /** Changed only by {@link #transition}. */
-    private volatile Membership membership = new Membership.Standalone(false);
 
     /** A node that is alone and has no log yet: {@link #startAlone} gives it one. */
     public Cluster(LocalNode node, ClusterParts parts) {
@@ -109,8 +106,10 @@ public final class Cluster
         this.operations = node.operations();
         this.standalone = node.standalone();
         this.replica = new StateReplica(env);
+        this.memberState = new MemberState(replica);
         this.zone = new NodeZone(replica);
-        this.finalizer = new Finalizer(parts.nodeId(), env, thread, replica, this::membership, this::logStatus);
+        this.finalizer =
+                new Finalizer(parts.nodeId(), env, thread, replica, memberState::membership, memberState::logStatus);
         this.hub = new PeerHub(parts.routing(), parts.nodeDelivery(), parts.loops(), parts.counters());
         hub.followState(replica::applied, replica::isRewound);
         this.rejoinBarrier = new RejoinBarrier(hub);
@@ -138,14 +137,20 @@ public final class Cluster
         this.installer = node.installer();
         this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.side(), parts.log()));
         this.joinHeartbeat = new JoinHeartbeat(env, liveness);
-        this.capacity = new CapacityMonitor(this);
+        this.capacity = new CapacityMonitor(parts, hub, inboxes);
         this.probe = new CommitProbe(env, replica, parts.log());
+        this.unreplicated = new UnreplicatedData(parts.nodeId(), memberState, hub, retainedSync, parts.delayed());
+        this.conflicts = new QueueConflicts(parts.nodeId(), parts.registry(), replica, inboxes, operations);
+        this.diskReports = new DiskReports(parts, replica, hub, inboxes, this::isServingWithin);
+        this.withdrawal = new DiskWithdrawal(parts, memberState, diskReports);
+        this.disks = new DiskMonitor(thread, parts.nodeDelivery().journal(), memberState, diskReports, withdrawal);
+        this.readiness = new MemberReadiness(thread, memberState, retainedSync, withdrawal, conflicts, probe);
         parts.side().followLog(hub::applied, hub.reports()::isAppliedEverywhere, heartbeat::catchUp);
         parts.side().setInboxes(standalone);
         RetainedCopies copies = new RetainedCopies(env, parts.retained(), parts.counters());
         hub.start(
                 new PeerDispatcher(
-                        () -> membership instanceof Membership.HandingOver leaving ? leaving.barrier() : null,
+                        () -> membership() instanceof Membership.HandingOver leaving ? leaving.barrier() : null,
                         rejoinBarrier,
                         inboxes,
                         retainedSync,
@@ -186,6 +191,10 @@ public final class Cluster
         return !withdrawal.isServing();
     }
 
+    private boolean isServingWithin(long diskLatencyMillis) {
+        return member() != null && !isWithdrawn() && disks.latencyMillis() <= diskLatencyMillis;
+    }
+
     @Override
     public Command.NodeUp nodeUp(long instance, long store) {
         return new Command.NodeUp(
@@ -208,10 +217,6 @@ public final class Cluster
         return finalizer;
     }
 
-    private Optional<LogStatus> logStatus() {
-        return Optional.ofNullable(log()).map(CommandLog::status);
-    }
-
     /** Which zones the cluster could lose now. */
     public CompletionStage<ZoneReport> zones() {
         return read(state -> {
@@ -222,7 +227,10 @@ public final class Cluster
             } else if (zone.awaitsFinalization()) {
                 return new ZoneReport(List.of(), NodeZone.NOT_FINALIZED);
             }
-            return ZoneRisks.of(state, logStatus().map(LogStatus::members).orElse(List.of()), inboxes.policy())
+            return ZoneRisks.of(
+                            state,
+                            memberState.logStatus().map(LogStatus::members).orElse(List.of()),
+                            inboxes.policy())
                     .report();
         });
     }
@@ -263,28 +271,13 @@ public final class Cluster
 
     // ---- the membership
 
-    /** Replaces the state, atomically with respect to the applier; returns the previous one. */
-    private Membership transition(UnaryOperator<Membership> change) {
-        return replica.with(state -> {
-            Membership before = membership;
-            Membership next = change.apply(before);
-            if (next != before && !before.mayBecome(next)) {
-                throw new IllegalStateException("invalid membership transition from "
-                        + before.getClass().getSimpleName() + " to "
-                        + next.getClass().getSimpleName());
-            }
-            membership = next;
-            return before;
-        });
-    }
-
     Membership membership() {
-        return membership;
+        return memberState.membership();
     }
 
     /** The last step of joining; inside {@link StateReplica#with}. */
     void becomeMember(BrokerState state, NodeRef ref, List<Obligation> leftBehind) {
-        Membership before = transition(now -> new Membership.Member(ref, false));
+        Membership before = memberState.transition(now -> new Membership.Member(ref, false));
         installReplica(
                 state,
                 ref,
@@ -327,13 +320,13 @@ public final class Cluster
         replicas().identity().setHasPeers(false);
         parts.env().forgetPeers();
         standalone.open();
-        transition(now -> new Membership.Standalone(now.hasLeft()));
+        memberState.transition(now -> new Membership.Standalone(now.hasLeft()));
         LOG.info("Node {} continues in standalone mode", parts.nodeId());
     }
 
     /** Changes the settings; any thread. */
     public void configure(ClusterSettings newSettings) {
-        settings = newSettings;
+        memberState.configure(newSettings);
         hub.configure(newSettings.peers());
         parts.side()
                 .configure(
@@ -343,28 +336,29 @@ public final class Cluster
 
     /** The plug-in is being stopped: from now on, and until the node joins again, it says that it has left its cluster. */
     public void announceLeave() {
-        transition(Membership::stopped);
+        memberState.transition(Membership::stopped);
     }
 
     @Override
     public boolean acknowledgesForCluster() {
-        Membership now = membership;
-        return (now.isInCluster() || now.isLeaving()) && (!now.hasLeft() || settings.drainsOnStop());
+        Membership now = membership();
+        return (now.isInCluster() || now.isLeaving())
+                && (!now.hasLeft() || settings().drainsOnStop());
     }
 
     /** Whether clients are to be sent to other nodes when the plug-in is stopped. */
     public boolean drainsOnStop() {
-        return settings.drainsOnStop();
+        return settings().drainsOnStop();
     }
 
     ClusterSettings settings() {
-        return settings;
+        return memberState.settings();
     }
 
     /** This node is about to submit {@code NodeLeft}. */
     void watchLeave(NodeRef self, LeaveWatch watch, LeaveBarrier barrier) {
         replica.with(state -> {
-            transition(now -> new Membership.HandingOver(self, watch, barrier, now.hasLeft()));
+            memberState.transition(now -> new Membership.HandingOver(self, watch, barrier, now.hasLeft()));
             observe(replica.observer());
             return null;
         });
@@ -373,19 +367,19 @@ public final class Cluster
     /** Inside {@link StateReplica#with}. */
     private void observe(StateObserver followers) {
         replica.observe(
-                membership instanceof Membership.HandingOver leaving
+                membership() instanceof Membership.HandingOver leaving
                         ? leaving.watch().around(followers)
                         : followers,
                 this);
     }
 
     CommandLog log() {
-        return slot.current();
+        return memberState.log();
     }
 
     /** The incarnation of a {@link Membership.Member}; otherwise null. */
     NodeRef member() {
-        return membership instanceof Membership.Member member ? member.self() : null;
+        return memberState.member();
     }
 
     // ---- services come and go
@@ -400,7 +394,7 @@ public final class Cluster
 
     /** A log is there that has caught up: this node joins, or goes on in the place that it has kept. */
     public void setLog(CommandLog newLog) {
-        CommandLog before = slot.use(newLog);
+        CommandLog before = memberState.useLog(newLog);
         operations.submit(() -> {
             if (before instanceof AbsentLog && log() == newLog) {
                 slot.resume(newLog);
@@ -428,7 +422,7 @@ public final class Cluster
             return;
         }
         await(() -> leave(drain), drain ? DRAIN_MILLIS : LEAVE_MILLIS);
-        slot.use(null);
+        memberState.useLog(null);
         inboxes.rest(false);
         heartbeat.resume();
     }
@@ -468,7 +462,7 @@ public final class Cluster
     }
 
     private CompletableFuture<Void> attemptJoin(CommandLog newLog) {
-        Membership before = transition(now -> now.isInCluster() ? now : new Membership.Joining(now));
+        Membership before = memberState.transition(now -> now.isInCluster() ? now : new Membership.Joining(now));
         return new JoinOperation(this, before instanceof Membership.Expelled expelled ? expelled.returning() : null)
                 .run()
                 .thenComposeAsync(isMember -> isMember ? joined(newLog) : retryJoin(newLog), thread);
@@ -493,7 +487,7 @@ public final class Cluster
     }
 
     private CompletableFuture<Void> retryJoin(CommandLog newLog) {
-        transition(now -> now instanceof Membership.Joining joining ? joining.fallback() : now);
+        memberState.transition(now -> now instanceof Membership.Joining joining ? joining.fallback() : now);
         openGate();
         return joinLater(newLog);
     }
@@ -506,7 +500,7 @@ public final class Cluster
     /** A node that has lost its place in the cluster, or is to have one from its start, refuses new clients. */
     @Override
     public void openGate() {
-        if (membership instanceof Membership.Standalone) {
+        if (membership() instanceof Membership.Standalone) {
             standalone.open();
         } else {
             parts.log().open(RefusingLog.INSTANCE, parts.log().node());
@@ -519,13 +513,13 @@ public final class Cluster
      * @param waits false when the plug-in has been stopped, so that the node is to go on alone
      */
     public void waitForCluster(boolean waits) {
-        Membership before = transition(now -> now.waiting(waits));
+        Membership before = memberState.transition(now -> now.waiting(waits));
         CompletableFuture<Void> done = operations.submit(() -> {
-            if (waits && membership instanceof Membership.Waiting) {
+            if (waits && membership() instanceof Membership.Waiting) {
                 LOG.warn("The cluster is not available yet; refusing clients until it is");
                 return standalone.seal().thenRunAsync(this::openGate, thread);
             }
-            if (before instanceof Membership.Waiting && membership instanceof Membership.Standalone) {
+            if (before instanceof Membership.Waiting && membership() instanceof Membership.Standalone) {
                 parts.log().close();
                 openGate();
                 LOG.info("Accepting clients in standalone mode");
@@ -539,10 +533,10 @@ public final class Cluster
     }
 
     private CompletableFuture<Void> leave(boolean drain) {
-        if (!membership.isInCluster()) {
+        if (!membership().isInCluster()) {
             return Operations.DONE;
         }
-        Membership before = transition(Membership.Leaving::new);
+        Membership before = memberState.transition(Membership.Leaving::new);
         parts.side().setEverywhere(ClusterSide.Everywhere.HERE);
         if (!(before instanceof Membership.Expelled expelled)) {
             return new LeaveOperation(this).run(before.incarnation().orElseThrow(), drain);
@@ -558,8 +552,13 @@ public final class Cluster
     private void whenAppliedEverywhere(long index, SessionLoop loop, Runnable then) {
         List<Long> others = hub.peers().stream().map(NodeRef::id).toList();
         hub.reports()
-                .whenAll(others, index, loop, then, settings.subscribeAckLimit().toMillis(), () -> parts.counters()
-                        .add(Counter.SUBSCRIBE_ACK_TIMEOUT));
+                .whenAll(
+                        others,
+                        index,
+                        loop,
+                        then,
+                        settings().subscribeAckLimit().toMillis(),
+                        () -> parts.counters().add(Counter.SUBSCRIBE_ACK_TIMEOUT));
     }
 
     // ---- the replica tells
@@ -584,20 +583,20 @@ public final class Cluster
                 .collect(Collectors.partitioningBy(Imports.Session::missesMessages));
         byLoss.get(true).forEach(each -> reaper.missedMessages(each.client()));
         List<Imports.Session> returning = byLoss.get(false);
-        transition(now -> new Membership.Expelled(returning, new FormerPlaces(before), now.hasLeft()));
+        memberState.transition(now -> new Membership.Expelled(returning, new FormerPlaces(before), now.hasLeft()));
         LOG.warn("The cluster has declared this node down; rejoining with {} connected clients", returning.size());
         parts.log().close();
         // the current table may know who has got a client, but not what its previous node has not passed on
-        PublisherHold.Hold hold = parts.publishers().begin(settings.nodeDownTimeout());
+        PublisherHold.Hold hold = parts.publishers().begin(settings().nodeDownTimeout());
         replica.observeNothing();
         CommandLog current = log();
-        long limitMillis = settings.nodeDownTimeout().toMillis();
+        long limitMillis = settings().nodeDownTimeout().toMillis();
         operations.submit(() -> operations.then(operations.within(hold.inEffect(), limitMillis), () -> join(current)));
     }
 
     @Override
     public void replaced(BrokerState before, BrokerState now) {
-        NodeRef ref = membership.incarnation().orElse(null);
+        NodeRef ref = membership().incarnation().orElse(null);
         // a log that begins again with an earlier state knows nothing of what sessions have gone by since
         if (ref != null && now.isUp(ref) && now.appliedIndex() >= before.appliedIndex()) {
             installReplica(now, ref, List.of(), Optional.of(new FormerPlaces(before)));
@@ -605,7 +604,7 @@ public final class Cluster
             declaredDown(before, ref);
         } else {
             // the routing table stays at its index, so acknowledgements that depend on the skipped commands never count
-            if (membership instanceof Membership.HandingOver leaving) {
+            if (membership() instanceof Membership.HandingOver leaving) {
                 leaving.watch().goneAfter(before);
             }
             observe(new StateObserver() {});
@@ -614,7 +613,7 @@ public final class Cluster
 
     @Override
     public void orphaned(Command.Claim claim, CommandReply.Claimed granted) {
-        if (membership instanceof Membership.HandingOver) {
+        if (membership() instanceof Membership.HandingOver) {
             // NodeLeft ends the claim
             return;
         }
@@ -633,7 +632,7 @@ public final class Cluster
     @Override
     public <T> CompletionStage<T> read(Function<BrokerState, T> reader) {
         CompletableFuture<T> read = new CompletableFuture<>();
-        Membership now = membership;
+        Membership now = membership();
         if (now.isInCluster() || now.isLeaving()) {
             thread.execute(() -> read.complete(replica.with(reader)));
         } else {
@@ -654,34 +653,29 @@ public final class Cluster
 
     @Override
     public boolean isMember() {
-        return membership.isInCluster();
+        return membership().isInCluster();
     }
 
     @Override
     public boolean isLeaving() {
-        return membership.isLeaving();
+        return membership().isLeaving();
     }
 
     /** Whether this node is a member or standalone, and not in transition; any thread. */
     public boolean isSettled() {
-        Membership now = membership;
+        Membership now = membership();
         return (now instanceof Membership.Member && !isWithdrawn()) || now instanceof Membership.Standalone;
     }
 
     /** Whether this node waits for its cluster, or is joining it; any thread. */
     public boolean isJoining() {
-        Membership now = membership;
+        Membership now = membership();
         return now instanceof Membership.Waiting || now instanceof Membership.Joining;
     }
 
     @Override
     public Set<Long> members() {
-        CommandLog current = log();
-        return current == null
-                ? Set.of()
-                : current.status().members().stream()
-                        .map(LogStatus.Member::nodeId)
-                        .collect(Collectors.toSet());
+        return memberState.members();
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.rmqtt.api.journal.TimedStore;
@@ -12,6 +13,7 @@ import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.core.cluster.DiskWatch.Failure;
 import org.rmqtt.core.cluster.DiskWatch.Limits;
 import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.NodeJournal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +22,11 @@ public final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
     private static final String ALARM = "disk";
 
-    private final Cluster cluster;
+    private final ScheduledExecutorService thread;
+    private final NodeJournal nodeJournal;
+    private final MemberState state;
+    private final DiskReports reports;
+    private final DiskWithdrawal withdrawal;
     private final DiskWatch journal = new DiskWatch();
     private final DiskWatch log = new DiskWatch();
 
@@ -30,8 +36,17 @@ public final class DiskMonitor {
     private volatile Limits limits = new Limits(1000, 10_000);
     private List<String> failedLocations = List.of();
 
-    DiskMonitor(Cluster cluster) {
-        this.cluster = cluster;
+    DiskMonitor(
+            ScheduledExecutorService thread,
+            NodeJournal nodeJournal,
+            MemberState state,
+            DiskReports reports,
+            DiskWithdrawal withdrawal) {
+        this.thread = thread;
+        this.nodeJournal = nodeJournal;
+        this.state = state;
+        this.reports = reports;
+        this.withdrawal = withdrawal;
     }
 
     /** Sets {@code node.disk_slow_latency} and {@code node.disk_timeout}. */
@@ -50,17 +65,17 @@ public final class DiskMonitor {
     }
 
     void scheduleSample() {
-        Future<?> unused = cluster.thread.schedule(this::sample, DiskWatch.SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> unused = thread.schedule(this::sample, DiskWatch.SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void sample() {
         scheduleSample();
         try {
-            boolean isCompared = cluster.diskReports.hasReports();
-            JournalAttachment attached = cluster.parts.nodeDelivery().journal().current();
+            boolean isCompared = reports.hasReports();
+            JournalAttachment attached = nodeJournal.current();
             journal.sample(attached == null ? null : attached.backend().timed(), limits, isCompared);
-            log.sample(cluster.log() instanceof TimedStore timed ? timed : null, limits, isCompared);
-            cluster.withdrawal.check(journal, log);
+            log.sample(state.log() instanceof TimedStore timed ? timed : null, limits, isCompared);
+            withdrawal.check(journal, log);
             others.forEach(this::sampleOther);
             logChanges();
         } catch (RuntimeException e) {
@@ -111,7 +126,7 @@ public final class DiskMonitor {
     public List<Condition> conditions() {
         return Stream.concat(
                         failures().map(failure -> new Condition(ALARM, failure.location(), failure.text())),
-                        cluster.diskReports.failures().entrySet().stream()
+                        reports.failures().entrySet().stream()
                                 .map(peer -> new Condition(
                                         ALARM,
                                         "node " + peer.getKey(),

@@ -8,12 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.DiskReplyProto;
@@ -33,7 +37,11 @@ final class DiskReports {
     /** A disk is much faster if its latency is at most this part. */
     private static final int FASTER = 4;
 
-    private final Cluster cluster;
+    private final ClusterParts parts;
+    private final StateReplica replica;
+    private final PeerHub hub;
+    private final InboxMover inboxes;
+    private final LongPredicate isServingWithin;
     private final Map<Long, Received<DiskReportProto>> reports = new ConcurrentHashMap<>();
     private final Map<Long, Received<DiskReplyProto>> replies = new ConcurrentHashMap<>();
     private final Set<Long> inFlight = ConcurrentHashMap.newKeySet();
@@ -42,8 +50,14 @@ final class DiskReports {
 
     private record Received<T>(T message, long nanos) {}
 
-    DiskReports(Cluster cluster) {
-        this.cluster = cluster;
+    /** {@code isServingWithin} tells whether this node is a serving member whose disks have at most a given latency, in ms. */
+    DiskReports(
+            ClusterParts parts, StateReplica replica, PeerHub hub, InboxMover inboxes, LongPredicate isServingWithin) {
+        this.parts = parts;
+        this.replica = replica;
+        this.hub = hub;
+        this.inboxes = inboxes;
+        this.isServingWithin = isServingWithin;
     }
 
     void use(@Nullable PeerNetwork newNetwork) {
@@ -54,7 +68,7 @@ final class DiskReports {
     }
 
     private <T> Map<Long, T> recent(Map<Long, Received<T>> received) {
-        long now = cluster.parts.env().nanoTime();
+        long now = parts.env().nanoTime();
         received.values().removeIf(each -> TimeUnit.NANOSECONDS.toMillis(now - each.nanos()) > EXPIRY_MILLIS);
         Map<Long, T> messages = new TreeMap<>();
         received.forEach((node, each) -> messages.put(node, each.message()));
@@ -75,8 +89,7 @@ final class DiskReports {
                 CompletableFuture<byte[]> reply = current.ask(node, SUBJECT, report.toByteArray())
                         .exceptionally(failure -> new byte[0])
                         .toCompletableFuture();
-                Future<?> unused = cluster.parts
-                        .env()
+                Future<?> unused = parts.env()
                         .withTimeout(reply, new byte[0], EXPIRY_MILLIS)
                         .thenAccept(bytes -> onReply(node, bytes));
             }
@@ -88,8 +101,7 @@ final class DiskReports {
         try {
             replies.put(
                     node,
-                    new Received<>(
-                            DiskReplyProto.parseFrom(bytes), cluster.parts.env().nanoTime()));
+                    new Received<>(DiskReplyProto.parseFrom(bytes), parts.env().nanoTime()));
         } catch (InvalidProtocolBufferException e) {
             LOG.error("Cannot parse the response from node {}: {}", node, e.getMessage());
         }
@@ -114,17 +126,16 @@ final class DiskReports {
     }
 
     private DiskReplyProto onReport(long node, DiskReportProto report) {
-        reports.put(node, new Received<>(report, cluster.parts.env().nanoTime()));
+        reports.put(node, new Received<>(report, parts.env().nanoTime()));
         long limitMillis = report.getLatencyMillis() / FASTER;
-        if (cluster.member() == null || cluster.isWithdrawn() || cluster.disks().latencyMillis() > limitMillis) {
+        if (!isServingWithin.test(limitMillis)) {
             return DiskReplyProto.getDefaultInstance();
         }
         NodeRef withdrawn = new NodeRef(node, report.getWithdrawnIncarnation());
-        if (withdrawn.equals(cluster.hub.peer(node)) && declaring.add(withdrawn)) {
+        if (withdrawn.equals(hub.peer(node)) && declaring.add(withdrawn)) {
             LOG.warn("Node {} is declared down: {}", node, report.getFailure());
             ReplyHandler done = reply -> declaring.remove(withdrawn);
-            cluster.replica.submit(
-                    new Command.NodeDown(withdrawn, cluster.parts.env().currentTimeMillis()), done);
+            replica.submit(new Command.NodeDown(withdrawn, parts.env().currentTimeMillis()), done);
         }
         return DiskReplyProto.newBuilder()
                 .setIsFaster(true)
@@ -136,14 +147,13 @@ final class DiskReports {
         Map<Long, DiskReportProto> slow = recent(reports);
         slow.values().removeIf(report -> report.getLatencyMillis() <= limitMillis);
         Set<Long> fast = Stream.concat(
-                        Stream.of(cluster.parts.nodeId()),
-                        cluster.hub.peers().stream().map(NodeRef::id))
+                        Stream.of(parts.nodeId()), hub.peers().stream().map(NodeRef::id))
                 .filter(node -> !slow.containsKey(node))
                 .collect(Collectors.toSet());
-        ClusterCapacity capacity = cluster.parts.nodeDelivery().journal().clusterCapacity();
+        ClusterCapacity capacity = parts.nodeDelivery().journal().clusterCapacity();
         return fast.stream().filter(node -> !capacity.of(node).rejects()).count()
-                        >= cluster.inboxes.policy().minReplicas()
-                && cluster.replica.copies().keySet().stream()
+                        >= inboxes.policy().minReplicas()
+                && replica.copies().keySet().stream()
                         .filter(replicas -> replicas.contains(slowNode))
                         .allMatch(replicas -> replicas.stream().anyMatch(fast::contains));
     }
@@ -157,8 +167,8 @@ final class DiskReports {
         Map<Long, String> failures = new TreeMap<>();
         recent(reports).forEach((node, report) -> failures.put(node, report.getFailure()));
         failures.values().removeIf(String::isEmpty);
-        boolean isFirst = cluster.hub.peers().stream()
-                .allMatch(peer -> peer.id() > cluster.parts.nodeId() || failures.containsKey(peer.id()));
+        boolean isFirst =
+                hub.peers().stream().allMatch(peer -> peer.id() > parts.nodeId() || failures.containsKey(peer.id()));
         return isFirst ? failures : Map.of();
     }
 }

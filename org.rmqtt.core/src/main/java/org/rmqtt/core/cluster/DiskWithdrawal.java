@@ -29,7 +29,9 @@ final class DiskWithdrawal {
 
     private static final long BARRIER_MILLIS = 15_000;
 
-    private final Cluster cluster;
+    private final ClusterParts parts;
+    private final MemberState node;
+    private final DiskReports reports;
     private volatile State state = new Serving();
     private boolean isDispensable;
 
@@ -46,15 +48,17 @@ final class DiskWithdrawal {
     /** It admits no client before it has caught up with the log, and so knows whether it must rejoin. */
     private record Returning(CompletableFuture<Boolean> hasCaughtUp) implements State {}
 
-    DiskWithdrawal(Cluster cluster) {
-        this.cluster = cluster;
+    DiskWithdrawal(ClusterParts parts, MemberState node, DiskReports reports) {
+        this.parts = parts;
+        this.node = node;
+        this.reports = reports;
     }
 
     /** With each sample. */
     void check(DiskWatch journal, DiskWatch logDisk) {
-        CommandLog log = cluster.log();
+        CommandLog log = node.log();
         long slowMillis = Math.max(journal.slowMillis(), logDisk.slowMillis());
-        if (log == null || !cluster.isMember() || (slowMillis == 0 && state instanceof Serving)) {
+        if (log == null || !node.isInCluster() || (slowMillis == 0 && state instanceof Serving)) {
             state = new Serving();
             isDispensable = false;
             contraryMillis = 0;
@@ -64,7 +68,7 @@ final class DiskWithdrawal {
                 .flatMap(watch -> Stream.ofNullable(watch.failure()))
                 .toList();
         String reason = failures.stream().map(Failure::text).collect(Collectors.joining("; "));
-        Map<Long, DiskReplyProto> faster = cluster.diskReports.fasterNodes();
+        Map<Long, DiskReplyProto> faster = reports.fasterNodes();
         boolean hasQuorum = !faster.isEmpty() && isQuorum(log.status(), faster, logDisk.slowMillis() == 0);
         if (hasQuorum && !failures.isEmpty()) {
             log.stepDown();
@@ -79,7 +83,7 @@ final class DiskWithdrawal {
             resume(log, failures.isEmpty());
         }
         if (slowMillis > 0) {
-            report(slowMillis, reason, cluster.member());
+            report(slowMillis, reason, node.member());
         }
     }
 
@@ -89,7 +93,7 @@ final class DiskWithdrawal {
                 .map(LogStatus.Member::nodeId)
                 .toList();
         long fast = voters.stream()
-                .filter(node -> node == cluster.parts.nodeId() ? isOwnLogFast : faster.containsKey(node))
+                .filter(id -> id == parts.nodeId() ? isOwnLogFast : faster.containsKey(id))
                 .count();
         return 2 * fast > voters.size();
     }
@@ -106,7 +110,7 @@ final class DiskWithdrawal {
         if (!(state instanceof Withdrawn)) {
             // first, so that no client connects behind the disconnects
             state = new Withdrawn(reason, new CompletableFuture<>());
-            state = new Withdrawn(reason, cluster.parts.closeClients().apply(ReasonCode.USE_ANOTHER_SERVER));
+            state = new Withdrawn(reason, parts.closeClients().apply(ReasonCode.USE_ANOTHER_SERVER));
             LOG.warn("This node withdraws from the cluster and disconnects its clients: {}", reason);
         }
     }
@@ -121,7 +125,7 @@ final class DiskWithdrawal {
                 && returning.hasCaughtUp().isDone()) {
             if (!returning.hasCaughtUp().getNow(false)) {
                 catchUp(log);
-            } else if (cluster.member() != null) {
+            } else if (node.member() != null) {
                 state = new Serving();
             }
         }
@@ -130,7 +134,7 @@ final class DiskWithdrawal {
     private void catchUp(CommandLog log) {
         CompletableFuture<Boolean> barrier =
                 log.barrier().handle((reached, failure) -> failure == null).toCompletableFuture();
-        state = new Returning(cluster.parts.env().withTimeout(barrier, false, BARRIER_MILLIS));
+        state = new Returning(parts.env().withTimeout(barrier, false, BARRIER_MILLIS));
     }
 
     private void report(long latencyMillis, String failure, @Nullable NodeRef self) {
@@ -141,7 +145,7 @@ final class DiskWithdrawal {
                 && withdrawn.disconnected().isDone()) {
             report.setWithdrawnIncarnation(self.incarnation());
         }
-        cluster.diskReports.send(report.build());
+        reports.send(report.build());
     }
 
     boolean mayJoin() {

@@ -19,12 +19,9 @@ public final class GivingUp {
     private final StateLog log;
     private final Environment env;
 
-    /** Gives up what is lost in this cluster. */
-    public GivingUp(Cluster cluster) {
-        this(cluster.parts.env(), cluster::read, cluster.replica);
-    }
-
-    GivingUp(Environment env, Function<Function<BrokerState, String>, CompletionStage<String>> reader, StateLog log) {
+    /** Gives up what is lost in the cluster of this log. */
+    public GivingUp(
+            Environment env, Function<Function<BrokerState, String>, CompletionStage<String>> reader, StateLog log) {
         this.reader = reader;
         this.log = log;
         this.env = env;

@@ -42,8 +42,8 @@ final class Heartbeat {
         this.reconciler = reconciler;
         this.loops = new LoopProbe(cluster.parts.loops());
         this.twoCopiesNanos = cluster.parts.env().nanoTime();
-        this.isolation = new Isolation(cluster);
-        this.handover = new SessionHandover(cluster);
+        this.isolation = new Isolation(cluster.parts.env(), cluster.memberState, cluster.parts.publishers());
+        this.handover = new SessionHandover(cluster.parts, cluster.replica, cluster.hub);
         cluster.replica.beforeEntry(isolation::check);
     }
 

@@ -2,6 +2,7 @@ package org.rmqtt.core.cluster;
 
 import java.time.Duration;
 import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.core.env.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,13 +17,17 @@ final class Isolation {
     /** The applier waits at most so long for the loops to stop reading. */
     private static final long HOLD_MILLIS = 5000;
 
-    private final Cluster cluster;
+    private final Environment env;
+    private final MemberState state;
+    private final PublisherHold publishers;
     private volatile boolean suspected;
     private volatile long lastBeatNanos;
 
-    Isolation(Cluster cluster) {
-        this.cluster = cluster;
-        this.lastBeatNanos = cluster.parts.env().nanoTime();
+    Isolation(Environment env, MemberState state, PublisherHold publishers) {
+        this.env = env;
+        this.state = state;
+        this.publishers = publishers;
+        this.lastBeatNanos = env.nanoTime();
     }
 
     /**
@@ -32,46 +37,44 @@ final class Isolation {
      */
     boolean beat(boolean hearsMajority) {
         boolean stoodStill = stoodStill();
-        lastBeatNanos = cluster.parts.env().nanoTime();
+        lastBeatNanos = env.nanoTime();
         suspected |= stoodStill || !hearsMajority;
         return stoodStill;
     }
 
     /** This node is in touch. */
     void begin() {
-        lastBeatNanos = cluster.parts.env().nanoTime();
+        lastBeatNanos = env.nanoTime();
         suspected = false;
     }
 
     private boolean stoodStill() {
-        return cluster.parts.env().nanoTime() - lastBeatNanos > limit().toNanos() / 2;
+        return env.nanoTime() - lastBeatNanos > limit().toNanos() / 2;
     }
 
     private Duration limit() {
-        return cluster.settings().nodeDownTimeout();
+        return state.settings().nodeDownTimeout();
     }
 
     /** Commands are about to be applied; the applier, without a lock. */
     void check() {
-        CommandLog log = cluster.log();
-        if (cluster.member() != null && log != null && (suspected || stoodStill())) {
+        CommandLog log = state.log();
+        if (state.member() != null && log != null && (suspected || stoodStill())) {
             suspected = false;
-            lastBeatNanos = cluster.parts.env().nanoTime();
+            lastBeatNanos = env.nanoTime();
             LOG.info("This node was paused or isolated; reading from clients is suspended until it has caught up");
-            PublisherHold publishers = cluster.parts.publishers();
             PublisherHold.Hold hold = publishers.begin(limit());
-            cluster.parts.env().await(hold.inEffect(), HOLD_MILLIS);
+            env.await(hold.inEffect(), HOLD_MILLIS);
             log.barrier().whenComplete((reached, failure) -> publishers.end(hold.number()));
         }
     }
 
     /** A session loop was paused: suspends reading until this node has caught up. False if it is in no cluster. Any thread. */
     boolean catchUp() {
-        CommandLog log = cluster.log();
-        if (!cluster.isMember() || log == null) {
+        CommandLog log = state.log();
+        if (!state.isInCluster() || log == null) {
             return false;
         }
-        PublisherHold publishers = cluster.parts.publishers();
         publishers.beginUnlessHeld(limit()).ifPresent(hold -> log.barrier()
                 .whenComplete((reached, failure) -> publishers.end(hold.number())));
         return true;

@@ -4,45 +4,29 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.core.node.Operations;
 import org.rmqtt.state.Command.NodeRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the cluster's log, or an {@link AbsentLog} while the plug-in is suspended. Thread-safe. */
+/** Replaces the cluster's log with an {@link AbsentLog} while the plug-in is suspended. Thread-safe. */
 final class LogSlot {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
 
     private final Cluster cluster;
-    private volatile @Nullable CommandLog log;
 
     LogSlot(Cluster cluster) {
         this.cluster = cluster;
     }
 
-    @Nullable
-    CommandLog current() {
-        return log;
-    }
-
-    /** Returns the previous log. */
-    synchronized @Nullable CommandLog use(@Nullable CommandLog newLog) {
-        CommandLog before = log;
-        log = newLog;
-        cluster.replica.use(newLog);
-        if (before instanceof AbsentLog absent) {
-            absent.end();
-        }
-        return before;
-    }
-
     /** Blocks until the commands in flight have finished, and returns the placeholder for the log. */
     AbsentLog suspend(CommandLog oldLog) {
         AbsentLog absent = new AbsentLog(cluster.parts.env());
-        cluster.await(() -> oldLog.equals(log) ? holdCommands(oldLog, absent) : Operations.DONE, Cluster.LEAVE_MILLIS);
-        replace(oldLog, absent);
+        cluster.await(
+                () -> oldLog.equals(cluster.log()) ? holdCommands(oldLog, absent) : Operations.DONE,
+                Cluster.LEAVE_MILLIS);
+        cluster.memberState.replaceLog(oldLog, absent);
         return absent;
     }
 
@@ -51,20 +35,14 @@ final class LogSlot {
         cluster.heartbeat.suspend(absent);
         cluster.inboxes.rest(true);
         return new LeaveOperation(cluster).suspend().thenRun(() -> {
-            replace(oldLog, absent);
+            cluster.memberState.replaceLog(oldLog, absent);
             Future<?> unused =
                     cluster.thread.schedule(() -> timeOut(absent), AbsentLog.millisLeft(absent), TimeUnit.MILLISECONDS);
         });
     }
 
-    private synchronized void replace(CommandLog oldLog, AbsentLog absent) {
-        if (oldLog.equals(log)) {
-            use(absent);
-        }
-    }
-
     private void timeOut(AbsentLog absent) {
-        if (absent.equals(log)) {
+        if (absent.equals(cluster.log())) {
             LOG.warn("The cluster plug-in has not restarted; refusing clients until it starts or on_stop applies");
             releaseCommands();
         }

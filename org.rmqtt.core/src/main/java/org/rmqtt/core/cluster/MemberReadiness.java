@@ -1,5 +1,6 @@
 package org.rmqtt.core.cluster;
 
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.rmqtt.api.cluster.CommandLog;
@@ -15,12 +16,28 @@ final class MemberReadiness {
     private static final Logger LOG = LoggerFactory.getLogger(MemberReadiness.class);
     private static final long POLL_MILLIS = 50;
 
-    private final Cluster cluster;
+    private final ScheduledExecutorService thread;
+    private final MemberState state;
+    private final RetainedSync retained;
+    private final DiskWithdrawal withdrawal;
+    private final QueueConflicts conflicts;
+    private final CommitProbe probe;
     private volatile Supplier<String> plugIn = () -> "";
     private volatile boolean hasPlugInStarted;
 
-    MemberReadiness(Cluster cluster) {
-        this.cluster = cluster;
+    MemberReadiness(
+            ScheduledExecutorService thread,
+            MemberState state,
+            RetainedSync retained,
+            DiskWithdrawal withdrawal,
+            QueueConflicts conflicts,
+            CommitProbe probe) {
+        this.thread = thread;
+        this.state = state;
+        this.retained = retained;
+        this.withdrawal = withdrawal;
+        this.conflicts = conflicts;
+        this.probe = probe;
     }
 
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
@@ -31,21 +48,21 @@ final class MemberReadiness {
 
     /** The node has a place in the cluster. Runs on the cluster's thread, again and again until it is complete. */
     void await(CommandLog log, NodeRef ref) {
-        if (cluster.member() != ref) {
+        if (state.member() != ref) {
             return;
         }
-        if (cluster.retainedSync.isWhole()) {
+        if (retained.isWhole()) {
             LOG.info("Node {} is a member of the cluster, incarnation {}", ref.id(), ref.incarnation());
             log.inUse();
         } else {
-            cluster.thread.schedule(() -> await(log, ref), POLL_MILLIS, TimeUnit.MILLISECONDS);
+            thread.schedule(() -> await(log, ref), POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     /** Why the node cannot admit clients, unless the log reports that itself; empty if it can. Any thread. */
     String trouble() {
-        CommandLog log = cluster.log();
-        Membership membership = cluster.membership();
+        CommandLog log = state.log();
+        Membership membership = state.membership();
         if (log == null) {
             String reported = plugIn.get();
             if (!reported.isEmpty()) {
@@ -55,25 +72,25 @@ final class MemberReadiness {
                         ? "this node is waiting for its cluster"
                         : "the cluster plug-in has not started";
             }
-            return membership.hasLeft() && cluster.drainsOnStop()
+            return membership.hasLeft() && state.settings().drainsOnStop()
                     ? "this node has left the cluster, and refuses clients because on_stop is \"drain\""
                     : "";
-        } else if (cluster.isWithdrawn()) {
-            return cluster.withdrawal.trouble();
-        } else if (!cluster.conflicts.reason().isEmpty()) {
-            return cluster.conflicts.reason();
+        } else if (!withdrawal.isServing()) {
+            return withdrawal.trouble();
+        } else if (!conflicts.reason().isEmpty()) {
+            return conflicts.reason();
         } else if (membership instanceof Membership.Expelled) {
             return "this node was declared down, and is rejoining";
         } else if (membership instanceof Membership.Joining || membership instanceof Membership.Waiting) {
             return "this node is joining the cluster";
         } else if (!(membership instanceof Membership.Member)) {
             return "";
-        } else if (cluster.probe.isStalled()) {
+        } else if (probe.isStalled()) {
             long leader = log.status().leaderId();
             return leader == 0
                     ? "no leader is elected"
                     : "the leader, node " + leader + ", has committed no command of this node for 10 s";
         }
-        return cluster.retainedSync.wasWhole() ? "" : "retained messages are still being replicated from other nodes";
+        return retained.wasWhole() ? "" : "retained messages are still being replicated from other nodes";
     }
 }

@@ -6,9 +6,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.node.LocalNode;
+import org.rmqtt.core.node.Operations;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
@@ -22,15 +26,24 @@ final class QueueConflicts {
     private static final Logger LOG = LoggerFactory.getLogger(LocalNode.LOGGER);
     private static final long TIMEOUT_MILLIS = 10_000;
 
-    private final Cluster cluster;
+    private final long nodeId;
+    private final SessionRegistry registry;
+    private final StateReplica replica;
+    private final InboxMover inboxes;
+    private final Operations operations;
 
     /** The queues that this process took along when it left the cluster. Without a quorum, the cluster has kept replicas of them. */
     private Set<String> takenAlong = Set.of();
 
     private volatile String reason = "";
 
-    QueueConflicts(Cluster cluster) {
-        this.cluster = cluster;
+    QueueConflicts(
+            long nodeId, SessionRegistry registry, StateReplica replica, InboxMover inboxes, Operations operations) {
+        this.nodeId = nodeId;
+        this.registry = registry;
+        this.replica = replica;
+        this.inboxes = inboxes;
+        this.operations = operations;
     }
 
     /** The node leaves the cluster with these clients. */
@@ -45,8 +58,7 @@ final class QueueConflicts {
 
     /** Completes with whether the node may import its sessions. */
     CompletableFuture<Boolean> check() {
-        List<Session> candidates = StreamSupport.stream(
-                        cluster.parts.registry().all().spliterator(), false)
+        List<Session> candidates = StreamSupport.stream(registry.all().spliterator(), false)
                 .filter(session -> hasOtherContent(session.clientId()))
                 .toList();
         Set<String> conflicts = new ConcurrentSkipListSet<>();
@@ -58,26 +70,25 @@ final class QueueConflicts {
                     }
                     done.run();
                 }));
-        return cluster.operations
+        return operations
                 .within(inspected, TIMEOUT_MILLIS)
                 .thenApplyAsync(
                         isInTime -> {
                             report(conflicts);
                             return isInTime && conflicts.isEmpty();
                         },
-                        cluster.thread);
+                        operations.thread());
     }
 
     /** Whether the cluster has a queue with this id that the local one does not simply continue. */
     private boolean hasOtherContent(String clientId) {
         long node = InnerIds.nodeOfFeed(clientId);
-        ClientRecord known = node < 0 ? null : cluster.replica.client(clientId);
-        if (known == null || cluster.inboxes.hasNoReplica(known)) {
+        ClientRecord known = node < 0 ? null : replica.client(clientId);
+        if (known == null || inboxes.hasNoReplica(known)) {
             return false;
         }
-        long self = cluster.parts.nodeId();
         // the queue of one node gets only that node's messages
-        boolean isUnchanged = known.owner().id() == self || (node == self && !known.isOnline());
+        boolean isUnchanged = known.owner().id() == nodeId || (node == nodeId && !known.isOnline());
         return !(isUnchanged && takenAlong.contains(clientId));
     }
 

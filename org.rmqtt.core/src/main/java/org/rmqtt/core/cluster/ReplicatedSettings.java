@@ -6,6 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.node.MembershipView;
+import org.rmqtt.core.node.Operations;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
@@ -14,31 +17,37 @@ import org.rmqtt.state.CommandReply;
 public final class ReplicatedSettings implements SettingsLog {
     private static final long REPLY_MILLIS = 4000;
 
-    private final Cluster cluster;
+    private final Environment env;
+    private final MembershipView membership;
+    private final StateReplica replica;
+    private final Operations operations;
 
     /** For the cluster of which the node is a member at any time. */
-    public ReplicatedSettings(Cluster cluster) {
-        this.cluster = cluster;
+    public ReplicatedSettings(Environment env, MembershipView membership, StateReplica replica, Operations operations) {
+        this.env = env;
+        this.membership = membership;
+        this.replica = replica;
+        this.operations = operations;
     }
 
     @Override
     public boolean isAvailable() {
-        return cluster.isMember() && cluster.replica.level() >= BrokerState.SHARES_SETTINGS;
+        return membership.isMember() && replica.level() >= BrokerState.SHARES_SETTINGS;
     }
 
     @Override
     public long version() {
-        return cluster.replica.settingsVersion();
+        return replica.settingsVersion();
     }
 
     @Override
     public Map<String, Entry> entries() {
-        return cluster.replica.with(state -> state.settings().entries());
+        return replica.with(state -> state.settings().entries());
     }
 
     @Override
     public List<Revision> history() {
-        return cluster.replica.with(state -> state.settings().history());
+        return replica.with(state -> state.settings().history());
     }
 
     @Override
@@ -47,10 +56,9 @@ public final class ReplicatedSettings implements SettingsLog {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
                     "the old and new values of one change must not exceed " + MAX_CHANGE_CHARS + " characters"));
         }
-        Environment env = cluster.parts.env();
         Command command =
                 new Command.Configure(env.randomLong(), author, List.copyOf(changes), env.currentTimeMillis());
-        return cluster.operations.ask(cluster.replica, command, REPLY_MILLIS).thenApply(reply -> {
+        return operations.ask(replica, command, REPLY_MILLIS).thenApply(reply -> {
             if (reply instanceof CommandReply.Configured done) {
                 return done.version();
             }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.core.node.StateReader;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 
@@ -17,7 +18,7 @@ import org.rmqtt.state.ClientRecord;
 public final class RouteScan {
     private static final int STEP = 1000;
 
-    private final Cluster cluster;
+    private final StateReader states;
     private final Predicate<RouteView> wanted;
     private final int limit;
     private final List<RouteView> found = new ArrayList<>();
@@ -25,8 +26,8 @@ public final class RouteScan {
     private Iterator<ClientRecord> clients;
 
     /** A scan for at most so many subscriptions for which a test holds. */
-    public RouteScan(Cluster cluster, Predicate<RouteView> wanted, int limit) {
-        this.cluster = cluster;
+    public RouteScan(StateReader states, Predicate<RouteView> wanted, int limit) {
+        this.states = states;
         this.wanted = wanted;
         this.limit = limit;
     }
@@ -38,7 +39,7 @@ public final class RouteScan {
     }
 
     private void next() {
-        cluster.read(this::step).thenAccept(more -> {
+        states.read(this::step).thenAccept(more -> {
             if (more) {
                 next();
             } else {

@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionConnection;
 import org.rmqtt.state.ClientRecord;
@@ -33,7 +35,9 @@ final class SessionHandover {
 
     private static final int SESSIONS_PER_HEARTBEAT = 2000;
 
-    private final Cluster cluster;
+    private final ClusterParts parts;
+    private final StateReplica replica;
+    private final PeerHub hub;
     private final AtomicInteger commandsInFlight = new AtomicInteger();
     private State state = State.WRITABLE;
     private long failedNanos;
@@ -44,14 +48,16 @@ final class SessionHandover {
         HANDING_OVER
     }
 
-    SessionHandover(Cluster cluster) {
-        this.cluster = cluster;
+    SessionHandover(ClusterParts parts, StateReplica replica, PeerHub hub) {
+        this.parts = parts;
+        this.replica = replica;
+        this.hub = hub;
     }
 
     /** With each heartbeat. */
     void check(NodeRef self) {
-        ClusterCapacity capacity = cluster.parts.nodeDelivery().journal().clusterCapacity();
-        long now = cluster.parts.env().nanoTime();
+        ClusterCapacity capacity = parts.nodeDelivery().journal().clusterCapacity();
+        long now = parts.env().nanoTime();
         if (!capacity.mustHandOver()) {
             state = State.WRITABLE;
         } else if (state == State.WRITABLE) {
@@ -69,8 +75,8 @@ final class SessionHandover {
     private void handOver(NodeRef self, ClusterCapacity capacity) {
         Map<Long, List<Command.Inbox>> byHeir = new TreeMap<>();
         int count = 0;
-        for (Session session : cluster.parts.registry().all()) {
-            ClientRecord client = cluster.replica.client(session.clientId());
+        for (Session session : parts.registry().all()) {
+            ClientRecord client = replica.client(session.clientId());
             InboxPlace place = client == null || !self.equals(client.owner()) ? null : client.inbox();
             Long heir = place == null || InnerIds.isBoundToNode(session.clientId())
                     ? null
@@ -89,14 +95,13 @@ final class SessionHandover {
             }
         }
         commandsInFlight.set(byHeir.size());
-        byHeir.forEach((heir, inboxes) -> cluster.parts
-                .log()
+        byHeir.forEach((heir, inboxes) -> parts.log()
                 .submit(new Command.Promote(self, heir, inboxes), reply -> commandsInFlight.decrementAndGet()));
     }
 
     private Optional<Long> heir(InboxPlace place, ClusterCapacity capacity) {
         return place.copies().stream()
-                .filter(node -> capacity.of(node) != Capacity.FAILED && cluster.hub.hears(node))
+                .filter(node -> capacity.of(node) != Capacity.FAILED && hub.hears(node))
                 .min(Comparator.comparing(capacity::of));
     }
 

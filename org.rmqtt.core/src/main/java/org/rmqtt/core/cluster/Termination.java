@@ -2,7 +2,9 @@ package org.rmqtt.core.cluster;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.LogSwitch;
+import org.rmqtt.core.node.StateReader;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.state.ClientRecord;
@@ -15,13 +17,15 @@ public final class Termination {
     /** A client that moves meanwhile has another epoch. */
     private static final int TRIES = 5;
 
-    private final Cluster cluster;
+    private final Environment env;
+    private final StateReader states;
     private final SessionRegistry registry;
     private final LogSwitch log;
 
     /** Looks for sessions here, then in the shared state. */
-    public Termination(Cluster cluster, SessionRegistry registry, LogSwitch log) {
-        this.cluster = cluster;
+    public Termination(Environment env, StateReader states, SessionRegistry registry, LogSwitch log) {
+        this.env = env;
+        this.states = states;
         this.registry = registry;
         this.log = log;
     }
@@ -39,7 +43,7 @@ public final class Termination {
     }
 
     private void find(String clientId, int tries, CompletableFuture<Boolean> ended) {
-        cluster.read(state -> {
+        states.read(state -> {
                     ClientRecord client = state.client(clientId);
                     return client == null ? LogSwitch.NO_EPOCH : client.epoch();
                 })
@@ -53,21 +57,16 @@ public final class Termination {
     }
 
     private void submit(String clientId, long epoch, int tries, CompletableFuture<Boolean> ended) {
-        log.submit(
-                new Command.Terminated(
-                        log.node(), clientId, epoch, cluster.parts.env().currentTimeMillis()),
-                reply -> {
-                    Reason refusal = reply instanceof CommandReply.Refused refused ? refused.reason() : null;
-                    if (refusal == Reason.STALE_EPOCH) {
-                        find(clientId, tries - 1, ended);
-                    } else if (refusal == Reason.BUSY || refusal == Reason.UNAVAILABLE) {
-                        ended.completeExceptionally(new IllegalStateException(
-                                refusal == Reason.BUSY
-                                        ? "too many commands are pending"
-                                        : "the Raft cluster has no leader"));
-                    } else {
-                        ended.complete(reply instanceof CommandReply.Accepted);
-                    }
-                });
+        log.submit(new Command.Terminated(log.node(), clientId, epoch, env.currentTimeMillis()), reply -> {
+            Reason refusal = reply instanceof CommandReply.Refused refused ? refused.reason() : null;
+            if (refusal == Reason.STALE_EPOCH) {
+                find(clientId, tries - 1, ended);
+            } else if (refusal == Reason.BUSY || refusal == Reason.UNAVAILABLE) {
+                ended.completeExceptionally(new IllegalStateException(
+                        refusal == Reason.BUSY ? "too many commands are pending" : "the Raft cluster has no leader"));
+            } else {
+                ended.complete(reply instanceof CommandReply.Accepted);
+            }
+        });
     }
 }

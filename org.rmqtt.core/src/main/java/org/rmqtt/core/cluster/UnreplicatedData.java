@@ -3,28 +3,38 @@ package org.rmqtt.core.cluster;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.HeartbeatProto;
 
 /** Which members have retained or delayed messages that the others lack. The shared state knows that only of sessions. Thread-safe. */
 final class UnreplicatedData {
-    private final Cluster cluster;
+    private final long nodeId;
+    private final MemberState state;
+    private final PeerHub hub;
+    private final RetainedSync retained;
+    private final DelayedMessages delayed;
 
     /** The last heartbeat of each other member. */
     private final Map<Long, Report> reports = new ConcurrentHashMap<>();
 
     private record Report(NodeRef from, boolean hasAny) {}
 
-    UnreplicatedData(Cluster cluster) {
-        this.cluster = cluster;
+    UnreplicatedData(long nodeId, MemberState state, PeerHub hub, RetainedSync retained, DelayedMessages delayed) {
+        this.nodeId = nodeId;
+        this.state = state;
+        this.hub = hub;
+        this.retained = retained;
+        this.delayed = delayed;
     }
 
     boolean isHere() {
-        return !cluster.retainedSync.isReplicated() || cluster.parts.delayed().unreplicated() > 0;
+        return !retained.isReplicated() || delayed.unreplicated() > 0;
     }
 
     void onHeartbeat(long node, HeartbeatProto heartbeat) {
-        NodeRef peer = cluster.hub.peer(node);
+        NodeRef peer = hub.peer(node);
         if (peer != null) {
             reports.put(node, new Report(peer, heartbeat.getUnreplicated()));
         }
@@ -32,7 +42,7 @@ final class UnreplicatedData {
 
     /** How many members have such data. That includes one which has stopped with it, and one which has not reported since it joined. */
     long nodes() {
-        Set<Long> members = cluster.members();
+        Set<Long> members = state.members();
         if (!members.isEmpty()) {
             reports.keySet().retainAll(members);
         }
@@ -40,11 +50,11 @@ final class UnreplicatedData {
     }
 
     private boolean hasAny(long node) {
-        if (node == cluster.parts.nodeId()) {
+        if (node == nodeId) {
             return isHere();
         }
         Report last = reports.get(node);
-        NodeRef peer = cluster.hub.peer(node);
+        NodeRef peer = hub.peer(node);
         return last == null ? peer != null : last.hasAny() || (peer != null && !peer.equals(last.from()));
     }
 }
