@@ -1,24 +1,49 @@
 package org.rmqtt.core.cluster;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.core.node.Operations;
+import org.rmqtt.core.peer.LaneSet;
+import org.rmqtt.core.peer.PeerHub;
 
 /** Refuses new clients, and lets the connected ones finish their in-flight messages. Confined to the cluster's thread. */
 final class ClientDrain {
-    private final Cluster cluster;
+    private static final long MARK_MILLIS = 200;
+
+    private final ClusterParts parts;
+    private final Operations operations;
+    private final PeerHub hub;
+    private final LeaveSteps steps;
     private @Nullable CompletableFuture<Void> finished;
     private volatile boolean isFinal;
 
-    ClientDrain(Cluster cluster) {
-        this.cluster = cluster;
+    ClientDrain(ClusterParts parts, Operations operations, PeerHub hub, LeaveSteps steps) {
+        this.parts = parts;
+        this.operations = operations;
+        this.hub = hub;
+        this.steps = steps;
     }
 
     /** Starts the drain unless it has started. */
     CompletableFuture<Void> finish() {
         if (finished == null) {
-            finished = new LeaveOperation(cluster).finishClients();
+            finished = finishClients();
         }
         return finished;
+    }
+
+    /** Lets clients reach a point from which they can continue elsewhere without a wait or a duplicate. */
+    private CompletableFuture<Void> finishClients() {
+        return operations.inOrder(List.of(
+                // first, or clients that connect elsewhere would wait for an election
+                steps::stepDown,
+                () -> operations.within(parts.finishClients().get(), LeaveSteps.CLIENTS_MILLIS),
+                () -> {
+                    // what this node does not acknowledge follows its client, even if the client has it already
+                    hub.forEachLoop(LaneSet::mark);
+                    return steps.untilLanes(LaneSet::hasAcknowledgedMark, operations.in(MARK_MILLIS));
+                }));
     }
 
     /** The process is shutting down, so {@link #undo} has no effect any more. Any thread. */
@@ -30,7 +55,7 @@ final class ClientDrain {
     void undo() {
         if (!isFinal) {
             finished = null;
-            cluster.parts.admitClients().run();
+            parts.admitClients().run();
         }
     }
 }

@@ -1,56 +1,65 @@
 package org.rmqtt.core.cluster;
 
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.broker.ZoneReport;
+import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.state.BrokerState;
 
-/** The status and the metrics of this node's membership. Any thread. */
+/** The status of the cluster as this node sees it. Any thread, while nothing is applied. */
 final class ClusterReport {
-    private final Cluster cluster;
+    private final long nodeId;
+    private final MemberState state;
+    private final MemberReadiness readiness;
+    private final ReplicaHealth health;
+    private final UnreplicatedData unreplicated;
+    private final Finalizer finalizer;
+    private final NodeZone zone;
+    private final InboxMover inboxes;
 
-    ClusterReport(Cluster cluster) {
-        this.cluster = cluster;
+    ClusterReport(
+            long nodeId,
+            MemberState state,
+            MemberReadiness readiness,
+            ReplicaHealth health,
+            UnreplicatedData unreplicated,
+            Finalizer finalizer,
+            NodeZone zone,
+            InboxMover inboxes) {
+        this.nodeId = nodeId;
+        this.state = state;
+        this.readiness = readiness;
+        this.health = health;
+        this.unreplicated = unreplicated;
+        this.finalizer = finalizer;
+        this.zone = zone;
+        this.inboxes = inboxes;
     }
 
-    ClusterView view(BrokerState state) {
+    ClusterView view(BrokerState shared) {
         return Views.cluster(
-                state,
-                cluster.finalizer.level(),
-                cluster.parts.nodeId(),
-                cluster.member() != null,
-                cluster.log(),
-                cluster.readiness.trouble(),
-                cluster.heartbeat.oneCopySeconds(),
-                cluster.settings().replicas().replicas(),
-                cluster.unreplicated.nodes(),
-                cluster.membership().hasLeft());
+                shared,
+                finalizer.level(),
+                nodeId,
+                state.member() != null,
+                state.log(),
+                readiness.trouble(),
+                health.singleReplicaSeconds(),
+                state.settings().replicas().replicas(),
+                unreplicated.nodes(),
+                state.membership().hasLeft());
     }
 
-    ReplicaMetrics replicas() {
-        return ReplicaMetrics.of(cluster.replica.copies(), cluster.member(), cluster.hub.peers());
-    }
-
-    Map<String, Long> gauges() {
-        Map<String, Long> all = new HashMap<>();
-        all.put("cluster.member", cluster.member() == null ? 0L : 1L);
-        all.put(
-                "cluster.nodes",
-                cluster.member() == null ? 1L : cluster.hub.peers().size() + 1L);
-        all.put("cluster.applied", cluster.hub.applied());
-        all.put("disk.latency.millis", cluster.disks().latencyMillis());
-        all.put("cluster.detours", cluster.hub.detours());
-
-        // a session leaves a node in one step; the metric remains for those who read it
-        all.put("cluster.sessions.departing", 0L);
-        all.put("cluster.sessions.arriving", (long) cluster.inboxes.recovering());
-        ReplicaMetrics copies = replicas();
-        all.put("cluster.copies.one", copies.one());
-        all.put("cluster.copies.one.seconds", copies.one() == 0 ? 0 : cluster.heartbeat.oneCopySeconds());
-        all.put("cluster.copies.none", copies.none());
-        all.put("cluster.copies.lost", cluster.losses.recent());
-        all.put("cluster.commands.waiting", (long) cluster.replica.waiting());
-        all.put("cluster.commands.refused.clock", cluster.replica.ahead());
-        return all;
+    ZoneReport zones(BrokerState shared) {
+        if (state.member() == null) {
+            return zone.name().isEmpty()
+                    ? ZoneReport.NONE
+                    : new ZoneReport(List.of(), "this node is not a member of a Raft cluster");
+        } else if (zone.awaitsFinalization()) {
+            return new ZoneReport(List.of(), NodeZone.NOT_FINALIZED);
+        }
+        return ZoneRisks.of(shared, state.logStatus().map(LogStatus::members).orElse(List.of()), inboxes.policy())
+                .report();
     }
 }

@@ -35,4 +35,14 @@ public record ClusterSettings(
             PeerSettings.DEFAULT,
             ReplicaPolicy.DEFAULT,
             false);
+
+    private static final int BEATS_PER_TIMEOUT = 5;
+
+    /** The timeout may be lowered while nodes run, at another node first, so the next heartbeat must never be far off. */
+    private static final long MAX_HEARTBEAT_MILLIS = 1000;
+
+    /** The interval between heartbeats. */
+    long heartbeatMillis() {
+        return Math.min(nodeDownTimeout.toMillis() / BEATS_PER_TIMEOUT, MAX_HEARTBEAT_MILLIS);
+    }
 }

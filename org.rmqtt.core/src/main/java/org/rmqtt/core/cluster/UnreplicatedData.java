@@ -33,6 +33,10 @@ final class UnreplicatedData {
         return !retained.isReplicated() || delayed.unreplicated() > 0;
     }
 
+    void describe(HeartbeatProto.Builder heartbeat) {
+        heartbeat.setUnreplicated(isHere());
+    }
+
     void onHeartbeat(long node, HeartbeatProto heartbeat) {
         NodeRef peer = hub.peer(node);
         if (peer != null) {

@@ -1,0 +1,57 @@
+package org.rmqtt.core.cluster;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.rmqtt.core.cluster.failover.InboxMover;
+import org.rmqtt.core.cluster.failover.SessionLosses;
+import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.peer.PeerHub;
+
+/** The metrics of this node's membership. Any thread. */
+final class ClusterGauges {
+    private final MemberState state;
+    private final StateReplica replica;
+    private final PeerHub hub;
+    private final DiskMonitor disks;
+    private final InboxMover inboxes;
+    private final SessionLosses losses;
+    private final ReplicaHealth health;
+
+    ClusterGauges(
+            MemberState state,
+            StateReplica replica,
+            PeerHub hub,
+            DiskMonitor disks,
+            InboxMover inboxes,
+            SessionLosses losses,
+            ReplicaHealth health) {
+        this.state = state;
+        this.replica = replica;
+        this.hub = hub;
+        this.disks = disks;
+        this.inboxes = inboxes;
+        this.losses = losses;
+        this.health = health;
+    }
+
+    Map<String, Long> read() {
+        Map<String, Long> all = new HashMap<>();
+        all.put("cluster.member", state.member() == null ? 0L : 1L);
+        all.put("cluster.nodes", state.member() == null ? 1L : hub.peers().size() + 1L);
+        all.put("cluster.applied", hub.applied());
+        all.put("disk.latency.millis", disks.latencyMillis());
+        all.put("cluster.detours", hub.detours());
+
+        // a session leaves a node in one step; the metric remains for those who read it
+        all.put("cluster.sessions.departing", 0L);
+        all.put("cluster.sessions.arriving", (long) inboxes.recovering());
+        ReplicaMetrics replicas = health.metrics();
+        all.put("cluster.copies.one", replicas.one());
+        all.put("cluster.copies.one.seconds", replicas.one() == 0 ? 0 : health.singleReplicaSeconds());
+        all.put("cluster.copies.none", replicas.none());
+        all.put("cluster.copies.lost", losses.recent());
+        all.put("cluster.commands.waiting", (long) replica.waiting());
+        all.put("cluster.commands.refused.clock", replica.ahead());
+        return all;
+    }
+}

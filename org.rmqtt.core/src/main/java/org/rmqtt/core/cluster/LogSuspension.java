@@ -1,0 +1,106 @@
+package org.rmqtt.core.cluster;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.core.cluster.failover.InboxMover;
+import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.node.Operations;
+import org.rmqtt.state.Command.NodeRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replaces the cluster's log with an {@link AbsentLog} while the plug-in is suspended. Thread-safe. */
+final class LogSuspension {
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.cluster.Cluster");
+
+    private final ClusterParts parts;
+    private final Operations operations;
+    private final MemberState state;
+    private final StateReplica replica;
+    private final InboxMover inboxes;
+    private final Liveness liveness;
+    private final HeartbeatSender sender;
+    private final MemberReadiness readiness;
+    private final LeaveSteps steps;
+
+    LogSuspension(
+            ClusterParts parts,
+            Operations operations,
+            MemberState state,
+            StateReplica replica,
+            InboxMover inboxes,
+            Liveness liveness,
+            HeartbeatSender sender,
+            MemberReadiness readiness,
+            LeaveSteps steps) {
+        this.parts = parts;
+        this.operations = operations;
+        this.state = state;
+        this.replica = replica;
+        this.inboxes = inboxes;
+        this.liveness = liveness;
+        this.sender = sender;
+        this.readiness = readiness;
+        this.steps = steps;
+    }
+
+    /** Blocks until the commands in flight have finished, and returns the placeholder for the log. */
+    AbsentLog suspend(CommandLog oldLog) {
+        AbsentLog absent = new AbsentLog(parts.env());
+        steps.await(
+                () -> oldLog.equals(state.log()) ? holdCommands(oldLog, absent) : Operations.DONE,
+                LeaveSteps.LEAVE_MILLIS);
+        state.replaceLog(oldLog, absent);
+        return absent;
+    }
+
+    private CompletableFuture<Void> holdCommands(CommandLog oldLog, AbsentLog absent) {
+        LOG.info("Node {} remains a cluster member while the plug-in is stopped or updated", parts.nodeId());
+        sender.suspend(absent);
+        inboxes.rest(true);
+        return finishCommands().thenRun(() -> {
+            state.replaceLog(oldLog, absent);
+            Future<?> unused = operations
+                    .thread()
+                    .schedule(() -> timeOut(absent), AbsentLog.millisLeft(absent), TimeUnit.MILLISECONDS);
+        });
+    }
+
+    /** Lets the commands in flight finish, and holds new ones at the gate. */
+    private CompletableFuture<Void> finishCommands() {
+        return operations.inOrder(List.of(steps::stepDown, () -> {
+            parts.log().close();
+            return steps.until(() -> replica.waiting() == 0, operations.in(LeaveSteps.STEP_DOWN_MILLIS));
+        }));
+    }
+
+    private void timeOut(AbsentLog absent) {
+        if (absent.equals(state.log())) {
+            LOG.warn("The cluster plug-in has not restarted; refusing clients until it starts or on_stop applies");
+            releaseCommands();
+        }
+    }
+
+    /** The plug-in is running again; the cluster's thread. */
+    void resume(CommandLog newLog) {
+        sender.resume();
+        inboxes.rest(false);
+        releaseCommands().ifPresent(member -> {
+            liveness.restart();
+            readiness.await(newLog, member);
+        });
+    }
+
+    /** Empty if the node has been declared down: commands then wait until it has rejoined. */
+    private Optional<NodeRef> releaseCommands() {
+        return replica.with(shared -> {
+            Optional<NodeRef> member = Optional.ofNullable(state.member());
+            member.ifPresent(self -> parts.log().reopen(replica));
+            return member;
+        });
+    }
+}
