@@ -10,6 +10,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.inbox.Followers;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
@@ -21,7 +22,7 @@ import org.rmqtt.state.InboxPlace;
  * The followers of an inbox, as its primary sees them. A position is committed when every node has synced it that the shared state
  * names as a replica, or that a command in flight may have named by now, and the state names at least {@code min_replicas}. Confined to the session's loop.
  */
-public final class ReplicaSet implements InboxLog.Followers {
+public final class ReplicaSet implements Followers {
     private final String clientId;
     private final LoopReplicator replicator;
     private final InboxLog log;
@@ -325,7 +326,7 @@ public final class ReplicaSet implements InboxLog.Followers {
         return !needsSpace || capacity.mayReplaceFullFollower(place, replicator::hears);
     }
 
-    /** Whether a full follower cannot be replaced, although other nodes still send messages here. The session must then reject them. */
+    @Override
     public boolean isBoundToFullFollower() {
         ClusterCapacity capacity = replicator.capacity();
         return !capacity.isAvailable()
@@ -414,9 +415,8 @@ public final class ReplicaSet implements InboxLog.Followers {
         });
     }
 
-    /** The node has another journal. */
+    @Override
     public void journalChanged() {
-
         followers.forEach(Follower::readAgain);
         replicator.flushSoon(this);
     }

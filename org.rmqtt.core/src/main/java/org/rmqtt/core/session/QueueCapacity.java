@@ -3,7 +3,7 @@ package org.rmqtt.core.session;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.replication.ReplicaSet;
+import org.rmqtt.core.inbox.Followers;
 
 /**
  * How much one session may queue, and who learns that it is full. {@link Outbound} calls it only for messages that cannot be sent at once.
@@ -135,10 +135,10 @@ final class QueueCapacity {
 
     /** Whether its messages would pile up on another node that is full: a follower, or the peer in a broadcast cluster. */
     boolean feedsFullNode() {
-        ReplicaSet replicas = session.replicas();
+        Followers followers = session.followers();
         return (isReceiverFull && session.isOnline())
-                || (replicas != null
-                        && replicas.isBoundToFullFollower()
+                || (followers != null
+                        && followers.isBoundToFullFollower()
                         && session.outbound().queued() > 0);
     }
 

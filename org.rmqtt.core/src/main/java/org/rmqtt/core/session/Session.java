@@ -14,6 +14,7 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.core.inbox.Followers;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxLoader;
 import org.rmqtt.core.inbox.InboxLog;
@@ -22,8 +23,6 @@ import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.RecoveredContent;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.SessionNumbers;
-import org.rmqtt.core.replication.Replica;
-import org.rmqtt.core.replication.ReplicaSet;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Recipient;
@@ -57,7 +56,7 @@ public final class Session implements LocalClient {
     private volatile long epoch;
     private volatile long previousEpoch = -1;
     /** Null unless this node is the primary of a replicated inbox. */
-    private volatile ReplicaSet replicas;
+    private volatile Followers followers;
 
     private long commandNumber;
     private int subscriptions;
@@ -185,9 +184,9 @@ public final class Session implements LocalClient {
             return;
         }
         long number = journal.node().sessionOf(clientId, epoch);
-        if (replicas != null) {
+        if (followers != null) {
             inbox.log().records().attachAsSource();
-            replicas.journalChanged();
+            followers.journalChanged();
         } else if (number != SessionNumbers.NOT_KEPT && inbox.isPersistent()) {
             inbox.log().records().assign(Owner.ofSession(number));
         } else if (number != SessionNumbers.NOT_KEPT) {
@@ -208,10 +207,10 @@ public final class Session implements LocalClient {
     }
 
     /** This node becomes the primary with what the session holds now; {@code log} is the session's own if it has one. */
-    public void lead(InboxLog log, ReplicaSet newReplicas) {
+    public void lead(InboxLog log, Followers newFollowers) {
         assert loop().isInside();
         completeDeferred();
-        replicas = newReplicas;
+        followers = newFollowers;
         outbound.inflightMessages().randomizePacketIds();
         if (!inbox.isPersistent()) {
             open(log);
@@ -222,12 +221,12 @@ public final class Session implements LocalClient {
     /**
      * Continues with the records of a replica or of an earlier process.
      *
-     * @param newReplicas null on a single node
+     * @param newFollowers null on a single node
      */
-    public void restore(InboxLog log, InboxLoader loader, ReplicaSet newReplicas) {
+    public void restore(InboxLog log, InboxLoader loader, Followers newFollowers) {
         assert loop().isInside();
         completeDeferred();
-        replicas = newReplicas;
+        followers = newFollowers;
         RecoveredContent content = inbox.open(log, loader);
         inbox.received().packetIds().forEach(unreleased::add);
         new OutboundContent(outbound).restore(content);
@@ -250,33 +249,33 @@ public final class Session implements LocalClient {
     }
 
     /** The followers; null unless this node is the primary and has the content. Any thread. */
-    public ReplicaSet replicas() {
-        return replicas;
+    public Followers followers() {
+        return followers;
     }
 
     /** Whether the shared state names replicas of the inbox; any thread. */
     public boolean isReplicated() {
-        return residence.isRecovering() || replicas != null;
+        return residence.isRecovering() || followers != null;
     }
 
-    /** Another node is the primary: returns the content as a replica, or null if there is none. */
-    public Replica surrender(String why) {
+    /** Another node is the primary: ends the session here, and returns whether its records remain as a replica. */
+    public boolean surrender(String why) {
         assert loop().isInside();
         completeDeferred();
         if (isEnded()) {
-            return null;
+            return false;
         }
-        if (replicas == null) {
+        if (followers == null) {
             // whoever has sent the held messages sends them to the new primary too
             disconnect(why);
             empty(Residence.SURRENDERED);
-            return null;
+            return false;
         }
         disconnect(why);
         leave(Residence.SURRENDERED);
         new OutboundContent(outbound).surrender();
         inbox.leave();
-        return replicas.surrender();
+        return true;
     }
 
     /** The node has left its cluster: the inbox continues with one replica. */
@@ -288,8 +287,8 @@ public final class Session implements LocalClient {
             inbox.open(InboxLog.committed(new RecordSet(journal.node()), journal));
             residence.moveTo(Residence.RESIDENT, loop());
             outbound.release();
-        } else if (replicas != null && !isEnded()) {
-            replicas = null;
+        } else if (followers != null && !isEnded()) {
+            followers = null;
             inbox.log().replicateTo(null);
         }
         persist();
@@ -708,7 +707,7 @@ public final class Session implements LocalClient {
     public void attach(
             SessionConnection newConnection, ClientInfo newClient, Connect connect, boolean present, int keepAlive) {
         assert loop().isInside();
-        if (replicas == null && !context.services().cluster().inboxes().begin(this)) {
+        if (followers == null && !context.services().cluster().inboxes().begin(this)) {
             persist();
         }
         connection = newConnection;

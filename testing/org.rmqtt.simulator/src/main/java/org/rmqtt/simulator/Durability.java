@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.inbox.RecordRef;
+import org.rmqtt.core.replication.ReplicaSet;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.simulator.world.Coverage;
 import org.rmqtt.simulator.world.Publication;
@@ -94,11 +95,11 @@ final class Durability {
             InboxPlace place = client.inbox();
             if (place != null
                     && session != null
-                    && session.replicas() != null
-                    && session.replicas().term() == place.term()) {
+                    && session.followers() instanceof ReplicaSet replicas
+                    && replicas.term() == place.term()) {
                 place.copies()
-                        .forEach(follower ->
-                                compare(session, place, cluster.node(follower).broker()));
+                        .forEach(follower -> compare(
+                                session, replicas, place, cluster.node(follower).broker()));
             }
         }
         cluster.nodes().stream().map(SimNode::broker).filter(Objects::nonNull).forEach(this::noteEviction);
@@ -116,9 +117,8 @@ final class Durability {
         }
     }
 
-    private static void compare(Session session, InboxPlace place, Broker follower) {
-        if (follower != null
-                && session.replicas().isInSync(follower.cluster().hub().own())) {
+    private static void compare(Session session, ReplicaSet replicas, InboxPlace place, Broker follower) {
+        if (follower != null && replicas.isInSync(follower.cluster().hub().own())) {
             List<Long> expected = numbers(session.inbox().log().records().all());
             List<Long> held = numbers(follower.cluster().replicas().records(place.id()));
             if (!held.equals(expected)) {

@@ -78,7 +78,7 @@ final class EndedInboxes {
                 .filter(node -> node != ownNode)
                 .forEach(node -> link.release(loop, node, session.clientId(), last, index));
         loop.execute(() -> {
-            ReplicaSet replicas = session.replicas();
+            ReplicaSet replicas = LocalPrimaries.replicasOf(session);
             if (replicas == null) {
                 release.run();
             } else {

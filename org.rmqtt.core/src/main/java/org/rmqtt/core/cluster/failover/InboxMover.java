@@ -397,7 +397,7 @@ public final class InboxMover implements StateObserver, Inboxes, SessionMover {
         if (place == null || session.isEnded() || session.residence().isReplaced()) {
             return;
         }
-        ReplicaSet inbox = session.replicas();
+        ReplicaSet inbox = LocalPrimaries.replicasOf(session);
         if (inbox != null && inbox.term() == place.term()) {
             inbox.placed(place);
         } else if (!session.isReplicated() && place.term() == place.id() && session.epoch() < place.id()) {
@@ -442,8 +442,8 @@ public final class InboxMover implements StateObserver, Inboxes, SessionMover {
         SessionLoop home = session.loop();
         afterwards.add(() -> home.execute(() ->
                 // a DISCONNECT that has come counts, even if nobody has read that yet
-                home.afterInput(() ->
-                        store.surrendered(place.id(), session.surrender("the client belongs to another node now")))));
+                home.afterInput(() -> store.surrendered(
+                        place.id(), LocalPrimaries.surrender(session, "the client belongs to another node now")))));
     }
 
     private void comes(ClientRecord client, long before) {
@@ -538,7 +538,8 @@ public final class InboxMover implements StateObserver, Inboxes, SessionMover {
         }
         Session session = why == Removal.NODE_LEFT ? registry.get(client.clientId()) : null;
         if (session != null) {
-            session.loop().execute(() -> Optional.ofNullable(session.replicas()).ifPresent(ReplicaSet::goOnAlone));
+            session.loop().execute(() -> Optional.ofNullable(LocalPrimaries.replicasOf(session))
+                    .ifPresent(ReplicaSet::goOnAlone));
         }
     }
 
@@ -664,7 +665,7 @@ public final class InboxMover implements StateObserver, Inboxes, SessionMover {
     }
 
     private static boolean isOfTerm(Session session, InboxPlace place) {
-        ReplicaSet replicas = session.replicas();
+        ReplicaSet replicas = LocalPrimaries.replicasOf(session);
         return replicas != null && replicas.term() == place.term()
                 || session.residence().isOwnedSince(place.term());
     }

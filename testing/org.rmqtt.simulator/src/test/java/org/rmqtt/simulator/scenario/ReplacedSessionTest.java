@@ -18,10 +18,10 @@ class ReplacedSessionTest extends ClusterScenario {
 
         device.connect(cluster.node(1));
         until("the new session is connected", () -> {
-            assertThat(replaced.replicas()).as("replicas of the clean session").isNull();
+            assertThat(replaced.followers()).as("replicas of the clean session").isNull();
             return device.isConnected();
         });
 
-        assertThat(broker(1).registry().get("device").replicas()).isNotNull();
+        assertThat(broker(1).registry().get("device").followers()).isNotNull();
     }
 }
