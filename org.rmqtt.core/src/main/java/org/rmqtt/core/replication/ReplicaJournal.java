@@ -12,6 +12,7 @@ import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.journal.Portion;
+import org.rmqtt.core.journal.StorageIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

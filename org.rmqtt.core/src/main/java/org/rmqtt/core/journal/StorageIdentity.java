@@ -1,4 +1,4 @@
-package org.rmqtt.core.replication;
+package org.rmqtt.core.journal;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptStorageProto;
 import org.rmqtt.wire.KeptWitnessProto;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * how a directory that was restored from a snapshot is recognised.
  */
 public final class StorageIdentity {
-    private static final Logger LOG = LoggerFactory.getLogger(StorageIdentity.class);
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.replication.StorageIdentity");
 
     private final Environment env;
     private final Map<Long, Version> witnessed = new TreeMap<>();
@@ -62,7 +61,8 @@ public final class StorageIdentity {
         public static final Version NONE = new Version(0, 0);
     }
 
-    StorageIdentity(Environment env) {
+    /** An identity with a new number, until a journal is restored. */
+    public StorageIdentity(Environment env) {
         this.env = env;
         renew();
     }
