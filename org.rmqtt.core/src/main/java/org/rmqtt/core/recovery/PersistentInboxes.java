@@ -17,11 +17,11 @@ import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.InboxScan;
 import org.rmqtt.core.inbox.MemoryQuota;
 import org.rmqtt.core.inbox.RecordSummary;
+import org.rmqtt.core.inbox.StoredReplicas;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.SessionNumbers;
-import org.rmqtt.core.replication.ReplicaJournal;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.Shelves;
@@ -43,7 +43,7 @@ public final class PersistentInboxes implements PersistentPart {
     private final List<SessionLoop> loops;
     private final SessionRegistry registry;
     private final SessionNumbers numbers;
-    private final ReplicaJournal replicas;
+    private final StoredReplicas replicas;
     private final EndedSessions ended;
     private InboxScan scan;
 
@@ -53,7 +53,7 @@ public final class PersistentInboxes implements PersistentPart {
             List<SessionLoop> loops,
             SessionRegistry registry,
             SessionNumbers numbers,
-            ReplicaJournal replicas,
+            StoredReplicas replicas,
             EndedSessions ended) {
         this.delivery = delivery;
         this.node = delivery.journal();

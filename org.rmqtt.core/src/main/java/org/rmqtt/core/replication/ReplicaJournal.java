@@ -11,13 +11,14 @@ import org.rmqtt.core.inbox.RecordReader;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
+import org.rmqtt.core.inbox.StoredReplicas;
 import org.rmqtt.core.journal.Portion;
 import org.rmqtt.core.journal.StorageIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Recovers the replicas of a {@link ReplicaStore} from the journal, and looks after them when that comes and goes. Thread-safe. */
-public final class ReplicaJournal {
+public final class ReplicaJournal implements StoredReplicas {
     private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.copies.CopyJournal");
     private static final long READ_MILLIS = 20_000;
 
@@ -41,12 +42,12 @@ public final class ReplicaJournal {
         this.identity = new StorageIdentity(env);
     }
 
-    /** Says whether the replicas can be trusted. */
+    @Override
     public StorageIdentity identity() {
         return identity;
     }
 
-    /** Adds a replica of an earlier process. */
+    @Override
     public void restore(long inbox, RecordSet records) {
         store.restore(new Replica(null, inbox, 0, records));
     }
@@ -60,7 +61,7 @@ public final class ReplicaJournal {
         return records;
     }
 
-    /** The node uses a journal: writes the replicas that are in memory to it. */
+    @Override
     public void attach() {
         boolean[] hasLost = new boolean[1];
         store.relocateAll(records -> {
@@ -80,7 +81,7 @@ public final class ReplicaJournal {
         }
     }
 
-    /** The journal is about to go. Blocks until as many replicas are in memory as fit; the others return with the journal. */
+    @Override
     public void leave(Journal journal, boolean areNeeded) {
         long left = areNeeded ? room.getAsLong() / 2 : 0;
         for (Replica replica : store.held()) {
