@@ -49,6 +49,12 @@ public record TablePath(String list, int index, String rest) {
         return result;
     }
 
+    /** A path as the configuration reference names it, with {@code <n>} for each index. */
+    public static String withPlaceholders(String path) {
+        return of(path).map(table -> table.list + ".<n>." + withPlaceholders(table.rest))
+                .orElse(path);
+    }
+
     /** The path of the same key in the table at another index. */
     public String at(int other) {
         return list + "." + other + "." + rest;

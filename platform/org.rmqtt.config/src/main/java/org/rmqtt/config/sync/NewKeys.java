@@ -16,16 +16,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.config.NodeConfig.Setting;
-import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
+import org.rmqtt.config.load.TablePath;
 import org.rmqtt.config.load.Value;
+import org.rmqtt.config.sync.SettingsView.Entry;
 
 /** Finds the settings that an earlier release does not accept. The resources {@code new-keys.txt} and {@code level-7-keys.txt} list them. */
 public final class NewKeys {
-    private static final String LISTENER = "listener.";
-
     /**
      * A setting to remove before a rollback.
      *
@@ -44,12 +42,13 @@ public final class NewKeys {
         boolean mayBeLevel6 = mayBeLevel6(dataDir);
         String level6 = "a release of level 6";
         List<Found> all = new ArrayList<>();
-        for (Setting setting : SettingsView.of(loaded, catalog)) {
-            Optional<Found> found = find(setting, sincePrevious, "the previous release");
+        for (Entry entry : SettingsView.entries(loaded, catalog)) {
+            Setting setting = entry.setting();
+            Optional<Found> found = find(entry, sincePrevious, "the previous release");
             if (found.isEmpty() && mayBeLevel6) {
-                found = isSet(setting.value()) && isInherited(setting, loaded)
+                found = isSet(setting.value()) && isInherited(entry, loaded)
                         ? Optional.of(new Found(setting, false, level6 + ", which ignores listener.defaults,"))
-                        : find(setting, sinceLevel6, level6);
+                        : find(entry, sinceLevel6, level6);
             }
             found.ifPresent(all::add);
         }
@@ -66,8 +65,9 @@ public final class NewKeys {
     }
 
     /** An overridden value counts too, because the loader validates it. */
-    private static Optional<Found> find(Setting setting, List<String> lines, String release) {
-        String name = file(setting) + " " + declaredName(setting);
+    private static Optional<Found> find(Entry entry, List<String> lines, String release) {
+        Setting setting = entry.setting();
+        String name = file(setting) + " " + declaredName(entry);
         return lines.stream()
                 .map(line -> line.split(" = ", 2))
                 .filter(rule -> rule[0].equals(name))
@@ -87,22 +87,16 @@ public final class NewKeys {
     }
 
     /** As in the configuration reference: without the listener's name, or the index of a table. */
-    private static String declaredName(Setting setting) {
-        String key = setting.key();
-        return setting.plugin().isEmpty() && key.startsWith(LISTENER)
-                ? key.substring(key.lastIndexOf('.') + 1)
-                : key.replaceAll("\\.\\d+\\.", ".<n>.");
+    private static String declaredName(Entry entry) {
+        return entry.isOfListener()
+                ? entry.property()
+                : TablePath.withPlaceholders(entry.setting().key());
     }
 
-    private static boolean isInherited(Setting setting, Loaded loaded) {
-        return setting.plugin().isEmpty()
-                && setting.key().startsWith(LISTENER)
-                && !setting.value().source().equals(Value.Source.RUN_TIME.toString())
-                && ListenerPath.of(setting.key().substring(LISTENER.length()))
-                        .filter(path -> !loaded.configured()
-                                .getOrDefault(Catalog.LISTENER_PID + "~" + path.kind() + "." + path.name(), Map.of())
-                                .containsKey(path.key()))
-                        .isPresent();
+    private static boolean isInherited(Entry entry, Loaded loaded) {
+        return entry.isOfListener()
+                && !entry.setting().value().source().equals(Value.Source.RUN_TIME.toString())
+                && !loaded.configured().getOrDefault(entry.pid(), Map.of()).containsKey(entry.property());
     }
 
     private static String file(Setting setting) {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -25,11 +26,23 @@ final class SettingsView {
 
     private SettingsView() {}
 
+    /** A setting with the PID and the property that it configures. */
+    record Entry(String pid, String property, NodeConfig.Setting setting) {
+        boolean isOfListener() {
+            return pid.startsWith(Catalog.LISTENER_PID + "~");
+        }
+    }
+
     static List<NodeConfig.Setting> of(Loaded loaded, PluginCatalog catalog) {
+        return entries(loaded, catalog).stream().map(Entry::setting).toList();
+    }
+
+    /** Sorted by plug-in and key. */
+    static List<Entry> entries(Loaded loaded, PluginCatalog catalog) {
         Set<String> pids = new TreeSet<>(loaded.values().keySet());
         catalog.main().values().forEach(section -> pids.add(section.pid()));
         pids.remove("");
-        List<NodeConfig.Setting> settings = new ArrayList<>();
+        List<Entry> entries = new ArrayList<>();
         for (String pid : pids) {
             Map<String, Value> values = loaded.values().getOrDefault(pid, Map.of());
             Map<String, Value> configured = loaded.configured().getOrDefault(pid, Map.of());
@@ -46,15 +59,18 @@ final class SettingsView {
                         isRemoved || !values.containsKey(property) ? configured.get(property) : values.get(property);
                 List<Value> chain =
                         Stream.iterate(top, Objects::nonNull, Value::overridden).toList();
-                Paths.of(pid, property, catalog).ifPresent(place -> add(place, isRemoved, chain, settings));
+                Paths.of(pid, property, catalog)
+                        .flatMap(place -> setting(place, isRemoved, chain))
+                        .ifPresent(setting -> entries.add(new Entry(pid, property, setting)));
             }
         }
-        settings.sort(Comparator.comparing(NodeConfig.Setting::plugin).thenComparing(NodeConfig.Setting::key));
-        return settings;
+        entries.sort(Comparator.comparing(
+                Entry::setting,
+                Comparator.comparing(NodeConfig.Setting::plugin).thenComparing(NodeConfig.Setting::key)));
+        return entries;
     }
 
-    private static void add(
-            Paths.Place place, boolean isRemoved, List<Value> chain, List<NodeConfig.Setting> settings) {
+    private static Optional<NodeConfig.Setting> setting(Paths.Place place, boolean isRemoved, List<Value> chain) {
         List<NodeConfig.Value> shown = new ArrayList<>();
         if (isRemoved) {
             shown.add(new NodeConfig.Value("", Value.Source.RUN_TIME.toString(), ""));
@@ -70,13 +86,14 @@ final class SettingsView {
         if (absent != null && chain.stream().noneMatch(value -> value.source() == Value.Source.DEFAULT)) {
             shown.add(new NodeConfig.Value(literal(place.path(), absent), Value.Source.DEFAULT.toString(), ""));
         }
-        if (!shown.isEmpty()) {
-            settings.add(new NodeConfig.Setting(
-                    Objects.requireNonNullElse(place.plugin(), ""),
-                    place.path(),
-                    shown.get(0),
-                    List.copyOf(shown.subList(1, shown.size()))));
+        if (shown.isEmpty()) {
+            return Optional.empty();
         }
+        return Optional.of(new NodeConfig.Setting(
+                Objects.requireNonNullElse(place.plugin(), ""),
+                place.path(),
+                shown.get(0),
+                List.copyOf(shown.subList(1, shown.size()))));
     }
 
     private static String literal(String path, Object value) {
