@@ -22,6 +22,7 @@ import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.CorePlugins;
 import org.rmqtt.config.key.Descriptions;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.Manual;
@@ -30,7 +31,6 @@ import org.rmqtt.config.key.Section;
 import org.rmqtt.config.load.ClosedBroker;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
-import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.load.Value;
@@ -162,8 +162,7 @@ public final class ConfigCheck {
         loaded = Loader.load(sources, catalog);
         started = loaded.started(catalog);
         Set<String> there = new TreeSet<>(bundled);
-        there.addAll(DefaultPlugins.OF_THE_CORE);
-        there.add(DefaultPlugins.DELAYED);
+        there.addAll(CorePlugins.NAMES);
 
         sources.main().forEach(file -> print(file, "", this::ofMain));
         sources.plugins().forEach((plugin, own) -> own.forEach(file -> printPlugin(plugin, file)));
@@ -229,8 +228,9 @@ public final class ConfigCheck {
     }
 
     private String ofPlugin(String plugin, String path) {
-        if (plugin.equals(DefaultPlugins.DELAYED)) {
-            return ofMain(Paths.ofDelayed(path));
+        Optional<String> mainPath = CorePlugins.mainPath(plugin, path);
+        if (mainPath.isPresent()) {
+            return ofMain(mainPath.get());
         }
         Section section = catalog.of(plugin);
         return section == null

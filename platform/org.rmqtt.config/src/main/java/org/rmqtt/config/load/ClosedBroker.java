@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.CorePlugins;
 import org.rmqtt.config.key.PluginCatalog;
 
 /** Recognizes a configuration that gives clients no way to log in. RMQTT accepts clients with such a configuration. */
@@ -18,11 +19,10 @@ public final class ClosedBroker {
     /** Empty if a listener, a rule or a plug-in may admit clients. */
     public static Optional<String> notice(Loaded loaded, PluginCatalog catalog) {
         boolean mayAuthenticate = loaded.started(catalog).stream()
-                .filter(plugin -> Stream.of(DefaultPlugins.OF_THE_CORE, DefaultPlugins.FIRST, DefaultPlugins.LATER)
+                .filter(plugin -> Stream.of(CorePlugins.NAMES, DefaultPlugins.FIRST, DefaultPlugins.LATER)
                         .noneMatch(defaults -> defaults.contains(plugin)))
                 .anyMatch(plugin -> DefaultPlugins.SECURITY.contains(plugin)
-                        || !(plugin.equals(DefaultPlugins.DELAYED)
-                                || catalog.shippedPlugins().contains(plugin)));
+                        || !catalog.shippedPlugins().contains(plugin));
         return mayAuthenticate || loaded.properties().entrySet().stream().anyMatch(ClosedBroker::admits)
                 ? Optional.empty()
                 : Optional.of(

@@ -15,6 +15,7 @@ import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.CorePlugins;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.PluginCatalog;
@@ -256,8 +257,9 @@ public final class Loader {
 
     private void plugin(String plugin, String path, Object raw, Source source, Function<String, Where> places) {
         Where where = places.apply(path);
-        if (plugin.equals(DefaultPlugins.DELAYED)) {
-            main(Paths.ofDelayed(path), raw, source, where);
+        Optional<String> mainPath = CorePlugins.mainPath(plugin, path);
+        if (mainPath.isPresent()) {
+            main(mainPath.get(), raw, source, where);
             return;
         }
         keys.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
@@ -463,9 +465,8 @@ public final class Loader {
         if (!named) {
             put(prefix + "tcp.external", "addr", EVERYWHERE, Source.DEFAULT);
         }
-        if (Loaded.started(values, catalog).contains(DefaultPlugins.DELAYED)) {
-            inherited.putIfAbsent("delayed_publish", new Value(true, Source.DEFAULT, "", null));
-        }
+        CorePlugins.listenerDefaults(Loaded.started(values, catalog))
+                .forEach((key, value) -> inherited.putIfAbsent(key, new Value(value, Source.DEFAULT, "", null)));
         values.forEach((pid, properties) -> {
             if (pid.startsWith(prefix)) {
                 inherited.forEach(properties::putIfAbsent);

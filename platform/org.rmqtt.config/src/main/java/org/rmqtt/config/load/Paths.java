@@ -3,7 +3,6 @@ package org.rmqtt.config.load;
 import java.util.Map;
 import java.util.Optional;
 import org.rmqtt.api.config.DeclaredKey;
-import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
@@ -23,11 +22,6 @@ public final class Paths {
      * @param key the key, or null if it is not in the catalogue
      */
     public record Place(String plugin, String path, Section section, DeclaredKey key) {}
-
-    /** The key of {@code rmqtt.toml} that a key of {@link DefaultPlugins#DELAYED} is another name for. */
-    public static String ofDelayed(String path) {
-        return "mqtt.delayed_" + path;
-    }
 
     /** The place of a property, or nothing if the PID has no file. */
     public static Optional<Place> of(String pid, String property, PluginCatalog catalog) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.config.key.CorePlugins;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.SecurityTypos;
 import org.rmqtt.config.load.Problem.Severity;
@@ -66,8 +67,7 @@ final class PluginFiles {
 
     private static boolean isKnown(String plugin, PluginCatalog catalog) {
         return DefaultPlugins.SECURITY.contains(plugin)
-                || DefaultPlugins.OF_THE_CORE.contains(plugin)
-                || DefaultPlugins.DELAYED.equals(plugin)
+                || CorePlugins.NAMES.contains(plugin)
                 || DefaultPlugins.OPTIONAL.contains(plugin)
                 || catalog.of(plugin) != null;
     }
