@@ -69,10 +69,10 @@ final class Mesh implements PeerListener, BroadcastGroups {
         bulkRate = new TransferRate(host.env(), () -> terms().bulkRate());
         update(terms);
         RetainedMessages retained = host.services().retained();
-        retained.replicate(host.id());
+        retained.replica().replicate(host.id());
         // what this node has acknowledged alone may be nowhere else
-        retained.trustStore();
-        retained.whenChanged(topic -> peers.values().forEach(peer -> peer.retainedChanged(topic)));
+        retained.replica().trustStore();
+        retained.replica().whenChanged(topic -> peers.values().forEach(peer -> peer.retainedChanged(topic)));
         host.services().cluster().setFetcher(new SessionTaker(this));
         host.services().cluster().setLeftBehind(Set.of());
         host.nodeDelivery().setBroadcastGroups(this);
@@ -112,7 +112,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
         }
         host.services().cluster().setFetcher(null);
         host.nodeDelivery().setBroadcastGroups(BroadcastGroups.NONE);
-        host.services().retained().whenChanged(topic -> {});
+        host.services().retained().replica().whenChanged(topic -> {});
         network.answerLater(Broadcast.PLUGIN, null);
         giver.thaw(true);
         peers().forEach(PeerNode::close);
@@ -276,7 +276,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
                                         null,
                                         PeerNode.PATIENCE_MILLIS / 2))
                 .thenApply(done -> ResponseProto.newBuilder()
-                        .setRetainedDigest(host.services().retained().digest())
+                        .setRetainedDigest(host.services().retained().replica().digest())
                         .setStateFree(host.stateBudget().ownLimit()
                                 - host.stateBudget().used())
                         .setIndexFull(host.stateBudget().isIndexFull())

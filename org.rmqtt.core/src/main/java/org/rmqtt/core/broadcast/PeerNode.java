@@ -264,7 +264,7 @@ final class PeerNode {
 
     /** All retained messages go there if the two differ when they meet, or while neither changes; the newer version wins. */
     private void compare(long theirs) {
-        long ours = host.services().retained().digest();
+        long ours = host.services().retained().replica().digest();
         List<Long> both = List.of(ours, theirs);
         // announcements may follow each other more quickly than a change takes
         comparedSince = both.equals(compared) ? comparedSince : host.env().nanoTime();
@@ -274,7 +274,7 @@ final class PeerNode {
         if (retained.hasEnded() || ours != theirs && (compared == null || stands)) {
             repaired = both;
             retained.begin(Map.of());
-            retained.begin(host.services().retained().topics().stream()
+            retained.begin(host.services().retained().replica().topics().stream()
                     .collect(Collectors.toMap(topic -> topic, topic -> true, (same, again) -> true)));
             retainer.told();
         }
@@ -293,7 +293,8 @@ final class PeerNode {
             }
             return slot == null ? topic.length() : slot.weight();
         });
-        return store.read(slots, false, host.thread())
+        return store.reader()
+                .read(slots, false, host.thread())
                 .thenCompose(found -> {
                     RequestProto.Builder request = request(RequestProto.Kind.RETAIN);
                     for (String topic : topics) {

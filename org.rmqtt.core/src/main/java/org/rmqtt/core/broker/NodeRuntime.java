@@ -251,7 +251,7 @@ final class NodeRuntime implements BrokerRuntime {
                     "the requested retained messages do not fit in memory (" + unread + " bytes); use scanRetained");
         }
         List<Message> found = new ArrayList<>();
-        broker.retained().forEachBlocking(page, found::add);
+        broker.retained().reader().forEachBlocking(page, found::add);
         return List.copyOf(found);
     }
 

@@ -48,6 +48,7 @@ public final class RetainStoreComponent {
 
     private void load(RetainStore store, String name) {
         broker.retained()
+                .mirror()
                 .use(
                         new GuardedRetainStore(broker.hooks().monitor().guard(name, RetainStore.class, store)),
                         failure -> LOG.error("Failed to copy the retained messages to the store of {}", name, failure));
@@ -61,7 +62,7 @@ public final class RetainStoreComponent {
     synchronized void unsetStore(RetainStore store) {
         if (current == store) {
             current = null;
-            broker.retained().use(null, failure -> {});
+            broker.retained().mirror().use(null, failure -> {});
             broker.keptRetained().setReplaced(false);
         }
     }

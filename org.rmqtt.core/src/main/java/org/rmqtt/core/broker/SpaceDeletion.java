@@ -21,7 +21,7 @@ import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceOwner.Data;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
-import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedReader;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
@@ -128,9 +128,9 @@ final class SpaceDeletion {
             done.complete(null);
             return;
         }
-        List<RetainedSlot> batch = RetainedMessages.batch(slots, from);
+        List<RetainedSlot> batch = RetainedReader.batch(slots, from);
         then(
-                broker.retained().read(batch, false, Runnable::run),
+                broker.retained().reader().read(batch, false, Runnable::run),
                 found -> afterBatch(
                         found.values().stream()
                                 .filter(message -> Owners.of(Data.RETAINED, message.origin())

@@ -2,7 +2,6 @@ package org.rmqtt.core.client;
 
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionHandler;
@@ -30,7 +29,6 @@ import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.budget.WorkAccount;
 import org.rmqtt.core.log.ProposalWindow;
-import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.StateWeight;
@@ -38,7 +36,6 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionConnection;
-import org.rmqtt.state.Command;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,14 +55,6 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** Under this name log lines have the client, for those who read JSON. */
     static final String CLIENT_ID = "clientid";
-
-    /** Below this, being a second late would matter: the connection has a timer of its own. */
-    private static final long SHORT_KEEP_ALIVE_NANOS = 15_000_000_000L;
-
-    private static final long LEAST_WATCH_NANOS = 100_000_000;
-
-    /** A client that is over its rates goes on in steps, and not with a timer for each packet. */
-    private static final long LEAST_PAUSE_NANOS = 10_000_000;
 
     private static final int LOGGED_TOPIC_CHARS = 256;
 
@@ -88,9 +77,6 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** It stays CONNECTED after that while held packets are processed. */
     private boolean isTransportClosed;
 
-    /** A DISCONNECT has discarded the will, and may still wait for earlier packets. */
-    private boolean isWillDiscarded;
-
     /** The place in the list of {@link LoopConnections}, or -1. */
     int place = -1;
 
@@ -105,15 +91,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private Session session;
     private ClientInfo client;
     private Origin origin;
-    private long keepAliveNanos;
+    private KeepAliveTimer keepAlive;
     private int secondsSincePing;
-
-    /** When the broker last began to read: the time for which it had paused the connection does not count as silence. */
-    private long resumedNanos;
 
     private long sessionExpirySeconds;
     private int willBytes;
-    private boolean connectedWithoutExpiry;
     private WorkAccount account;
 
     /** Null unless a packet waits for the next round. */
@@ -125,7 +107,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private EnhancedAuthFlow authentication;
 
     /** Null without limits. */
-    private Throttle throttle;
+    private RateLimiter rateLimiter;
+
+    /** Null until the connection begins to end. */
+    private DisconnectFlow disconnects;
 
     ClientConnection(Connection connection, LoopContexts contexts) {
         this.connection = connection;
@@ -170,6 +155,14 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return subscribes;
     }
 
+    /** Created on first use, since an idle connection does not need it. */
+    DisconnectFlow disconnects() {
+        if (disconnects == null) {
+            disconnects = new DisconnectFlow(this, inbound);
+        }
+        return disconnects;
+    }
+
     ProposalWindow proposals() {
         return contexts.proposals();
     }
@@ -192,6 +185,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     boolean isOpen() {
         return state != State.CLOSED;
+    }
+
+    boolean isConnected() {
+        return state == State.CONNECTED;
     }
 
     // ---- what it may do
@@ -228,18 +225,6 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
     }
 
-    /** Counts a PUBLISH towards the rate of the tenant. */
-    private void chargeTenant() {
-        int rate = membership.quota().maxPublishesPerSecond();
-        if (rate > 0) {
-            long now = context.env().nanoTime();
-            throttle =
-                    throttle == null ? new Throttle(client.connection().policy().limits(), now) : throttle;
-            throttle.setTenantUntil(
-                    context.services().registry().usage(membership.tenant()).published(rate, now));
-        }
-    }
-
     /** The authenticators have looked at it again. */
     void becomes(ClientInfo now) {
         if (now != client) {
@@ -273,22 +258,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         LOG.atInfo()
                 .addKeyValue(CLIENT_ID, name())
                 .log("Client {} at {} was disconnected: {}", name(), remote(), detail);
-        disconnect(reason, detail);
-    }
-
-    /** Holds the client for as long as it exceeds its rates. */
-    private void slowDown(long nowNanos) {
-        holdFor(Hold.BYTE_RATE, throttle.byteWaitNanos(nowNanos));
-        holdFor(Hold.PUBLISH_RATE, throttle.publishWaitNanos(nowNanos));
-    }
-
-    private void holdFor(Hold rate, long nanos) {
-        if (nanos > 0 && !inbound.has(rate)) {
-            context.counters().add(Counter.THROTTLED);
-            context.services().throttled().report(client, throttle.reason());
-            hold(rate);
-            context.loop().schedule(() -> release(rate), Math.max(nanos, LEAST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
-        }
+        disconnects().disconnect(reason, detail);
     }
 
     // ---- the transport calls
@@ -354,9 +324,21 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         inbound.release(reason);
     }
 
+    boolean isHeld(Hold reason) {
+        return inbound.has(reason);
+    }
+
     void resumeReading() {
-        resumedNanos = context.env().nanoTime();
+        if (keepAlive != null) {
+            keepAlive.onResumed();
+        }
         connection.resumeReading();
+    }
+
+    /** Whether the broker does not read the client, or the byte rate has stopped it within a period. */
+    boolean wasSilenced(long periodNanos, long nowNanos) {
+        return inbound.suspendsKeepAlive()
+                || rateLimiter != null && rateLimiter.unthrottledNanos(nowNanos) < periodNanos;
     }
 
     /** See {@link InboundFlow#pollBacklog}. */
@@ -378,14 +360,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private void dispatch(MqttPacket packet) {
         if (packet instanceof Publish publish) {
             publishes.onPublish(publish);
-            if (membership != null) {
-                chargeTenant();
-            }
-            if (throttle != null) {
-                long now = context().env().nanoTime();
-                throttle.published(publish.topic().length() + publish.payload().length, now);
-                slowDown(now);
-            }
+            limitRate(publish);
         } else if (packet instanceof PubAck ack) {
             acknowledged(session.outbound().inflightMessages().onPubAck(ack), "PUBACK");
         } else if (packet instanceof PubRec rec) {
@@ -403,7 +378,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         } else if (packet instanceof Unsubscribe unsubscribe) {
             subscribes.onUnsubscribe(unsubscribe);
         } else if (packet instanceof Disconnect disconnect) {
-            onDisconnect(disconnect);
+            disconnects().onDisconnect(disconnect);
         } else if (packet instanceof Auth auth) {
             onAuth(auth);
         } else {
@@ -412,6 +387,16 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
                     (packet instanceof Connect
                             ? "a second CONNECT [MQTT-3.1.0-2]"
                             : "a packet that only a server may send"));
+        }
+    }
+
+    /** A tenant may get a rate limit while its clients are connected. */
+    private void limitRate(Publish publish) {
+        if (rateLimiter == null && membership != null && membership.quota().maxPublishesPerSecond() > 0) {
+            rateLimiter = new RateLimiter(this);
+        }
+        if (rateLimiter != null) {
+            rateLimiter.onPublish(publish);
         }
     }
 
@@ -450,10 +435,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             connecting.onReceived(bytes);
         }
         contexts.connections(connection.loop()).detectPause(connection.lastReadNanos());
-        if (throttle != null) {
-            long now = context().env().nanoTime();
-            throttle.read(bytes, now);
-            slowDown(now);
+        if (rateLimiter != null) {
+            rateLimiter.onReceived(bytes);
         }
     }
 
@@ -502,8 +485,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     private void closed(Throwable cause) {
         if (state == State.CONNECTED) {
-            String why = cause == null ? "the client closed the connection" : "connection lost: " + cause.getMessage();
-            inbound.onTransportClosed(() -> leave(true, sessionExpirySeconds, ReasonCode.UNSPECIFIED_ERROR, why));
+            disconnects().onTransportClosed(cause);
             return;
         }
         if (authorization != null) {
@@ -520,26 +502,6 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     // ---- the end of a connection
 
-    private void onDisconnect(Disconnect packet) {
-        long expiry = packet.properties().number(Property.SESSION_EXPIRY_INTERVAL, sessionExpirySeconds);
-        if (connectedWithoutExpiry && expiry != 0) {
-            onViolation(
-                    ReasonCode.PROTOCOL_ERROR,
-                    "DISCONNECT sets a Session Expiry Interval, but CONNECT set it to 0 [MQTT5-3.14.2-2]");
-            return;
-        }
-        boolean willIsOwed = packet.reason() != ReasonCode.SUCCESS;
-        long capped = ConnectCheck.capped(
-                expiry, client.version(), client.connection().policy());
-        isWillDiscarded = !willIsOwed;
-        // the client's next connection may take the session over while earlier packets are held
-        session.setLeaving(new Session.Leaving(capped, willIsOwed));
-        inbound.onLastPacket(() -> {
-            leave(willIsOwed, capped, packet.reason(), "the client disconnected");
-            connection.close(null);
-        });
-    }
-
     /** The client broke the protocol: it is told, if its version can, and the connection is closed. */
     void violation(ReasonCode reason, String detail) {
         context.counters().add(Counter.PROTOCOL_VIOLATION);
@@ -547,10 +509,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
                 .addKeyValue(CLIENT_ID, name())
                 .log("Client {} at {} was disconnected: {} ({})", name(), remote(), detail, reason);
         if (state == State.CONNECTED) {
-            // a DISCONNECT behind the invalid packet does not count
-            isWillDiscarded = false;
-            leave(true, sessionExpirySeconds, reason, detail);
-            closeWith(reason, detail);
+            disconnects().onViolation(reason, detail);
         } else if (state == State.CONNECTING) {
             state = State.CLOSED;
             connecting.onClosed();
@@ -567,29 +526,6 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return session.outbound().inflightMessages().finish() && publishes.finish();
     }
 
-    /** The broker disconnects the client, with the session going on. */
-    void disconnect(ReasonCode reason, String detail) {
-        assert connection.loop().isInside();
-        if (state == State.CONNECTED) {
-            leave(true, sessionExpirySeconds, reason, detail);
-            closeWith(reason, detail);
-        }
-    }
-
-    /** Tells the client to use another server, which the reference names unless it is empty. */
-    void redirect(String serverReference) {
-        assert connection.loop().isInside();
-        if (state == State.CONNECTED) {
-            leave(true, sessionExpirySeconds, ReasonCode.USE_ANOTHER_SERVER, "redirected to another server");
-            PropertySet properties = serverReference.isEmpty()
-                    ? PropertySet.NONE
-                    : PropertySet.builder()
-                            .set(Property.SERVER_REFERENCE, serverReference)
-                            .build();
-            connection.close(isV5() ? new Disconnect(ReasonCode.USE_ANOTHER_SERVER, properties) : null);
-        }
-    }
-
     @Override
     public void loseSession(ReasonCode reason, String detail) {
         assert connection.loop().isInside();
@@ -597,42 +533,14 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             LOG.atInfo()
                     .addKeyValue(CLIENT_ID, name())
                     .log("Client {} at {} was disconnected: {}", name(), remote(), detail);
-            gone(reason, detail);
-            closeWith(reason, detail);
+            disconnects().onSessionLost(reason, detail);
         }
-    }
-
-    private void closeWith(ReasonCode reason, String detail) {
-        connection.close(isV5() ? new Disconnect(reason, reasonString(detail)) : null);
     }
 
     static PropertySet reasonString(String text) {
         return text == null
                 ? PropertySet.NONE
                 : PropertySet.builder().set(Property.REASON_STRING, text).build();
-    }
-
-    /** A session that ends with its connection ends when the log says so: commands of it may be under way before this. */
-    private void leave(boolean withWill, long expirySeconds, ReasonCode reason, String detail) {
-        boolean willIsOwed = withWill && !isWillDiscarded && !review.isWillDenied();
-        Session left = session;
-        gone(reason, detail);
-        left.detach(detail);
-        if (expirySeconds > 0) {
-            context.clientEvents().offline(left);
-        }
-        left.setLeaving(new Session.Leaving(expirySeconds, willIsOwed));
-        context.services()
-                .log()
-                .submit(
-                        new Command.Disconnected(
-                                context.services().node(),
-                                left.clientId(),
-                                left.epoch(),
-                                expirySeconds,
-                                willIsOwed,
-                                context().env().currentTimeMillis()),
-                        ReplyHandler.NONE);
     }
 
     /** The memory that messages may take. */
@@ -645,7 +553,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return StateWeight.connection(connection.info().listener());
     }
 
-    private void gone(ReasonCode reason, String detail) {
+    /** Moves from CONNECTED to CLOSED, and releases what {@link #connected} has acquired. */
+    void disconnected(ReasonCode reason, String detail) {
         memory().add(Holder.WILLS, -willBytes);
         memory().state().addConnection(-weight());
         state = State.CLOSED;
@@ -679,7 +588,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     /** CONNECT is accepted; the session is attached. */
-    void connected(Session itsSession, ClientInfo itsClient, long keepAlive, long expirySeconds, int itsWillBytes) {
+    void connected(
+            Session itsSession, ClientInfo itsClient, long keepAliveNanos, long expirySeconds, int itsWillBytes) {
         willBytes = itsWillBytes;
         memory().add(Holder.WILLS, willBytes);
         memory().state().addConnection(weight());
@@ -690,10 +600,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         connecting = null;
         session = itsSession;
         client = itsClient;
-        keepAliveNanos = keepAlive;
-        resumedNanos = context.env().nanoTime();
+        keepAlive = new KeepAliveTimer(this, keepAliveNanos);
         sessionExpirySeconds = expirySeconds;
-        connectedWithoutExpiry = expirySeconds == 0 && itsClient.version().isV5();
         origin = new Origin(
                 Origin.Kind.CUSTOM,
                 context.services().node().id(),
@@ -702,7 +610,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
                 itsClient.connection().remoteText());
         ConnectionPolicy.Limits limits = itsClient.connection().policy().limits();
         if (limits.publishesPerSecond() > 0 || limits.bytesPerSecond() > 0) {
-            throttle = new Throttle(limits, context().env().nanoTime());
+            rateLimiter = new RateLimiter(this);
         }
         // again, because the tenant may have had no session before
         setMembership(membership);
@@ -710,9 +618,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         publishes = new PublishFlow(this);
         subscribes = new SubscribeFlow(this);
         contexts.connections(context.loop()).add(this);
-        if (keepAlive > 0 && keepAlive < SHORT_KEEP_ALIVE_NANOS) {
-            watch();
-        }
+        keepAlive.start();
     }
 
     /** The connection used enhanced authentication, so it may re-authenticate [MQTT5-4.12.1-1]. */
@@ -726,50 +632,15 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         state = State.CLOSED;
     }
 
-    // ---- Keep Alive
-
     /** Once a second. */
     void tick(long nowNanos, long nowMillis) {
         assert connection.loop().isInside();
-        if (isLate(nowNanos)) {
-            context.loop().afterInput(this::endIfLate);
-        } else {
+        if (!keepAlive.check(nowNanos)) {
             session.outbound().inflightMessages().retry(LoopConnections.TICK_MILLIS);
             session.outbound().inflightMessages().prepareForPing(++secondsSincePing);
         }
         review.tick(nowMillis);
-        inbound.tick(keepAliveNanos);
-    }
-
-    /** When a short Keep Alive may be over. */
-    private void watch() {
-        if (state == State.CONNECTED) {
-            long now = context().env().nanoTime();
-            if (isLate(now)) {
-                context.loop().afterInput(this::endIfLate);
-            }
-            long left = keepAliveNanos - silentNanos(now);
-            context.loop().schedule(this::watch, Math.max(left, LEAST_WATCH_NANOS), TimeUnit.NANOSECONDS);
-        }
-    }
-
-    /** A client that is not read because of the broker is not late; one that does not read itself may be. */
-    private boolean isLate(long nowNanos) {
-        boolean heldByBroker =
-                inbound.suspendsKeepAlive() || throttle != null && -throttle.byteWaitNanos(nowNanos) < keepAliveNanos;
-        return !heldByBroker && keepAliveNanos > 0 && silentNanos(nowNanos) > keepAliveNanos;
-    }
-
-    private long silentNanos(long nowNanos) {
-        return Math.min(nowNanos - connection.lastReadNanos(), nowNanos - resumedNanos);
-    }
-
-    /** If the whole process has stood still, what came meanwhile has been read by now. */
-    private void endIfLate() {
-        if (state == State.CONNECTED && isLate(context().env().nanoTime())) {
-            context.counters().add(Counter.KEEP_ALIVE_TIMEOUT);
-            disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "Keep Alive timeout: no packet received in time");
-        }
+        inbound.tick(keepAlive.timeoutNanos());
     }
 
     String name() {

@@ -569,7 +569,7 @@ final class ConnectFlow {
                 expiry,
                 willBytes);
         claimed.attach(client, info, connect, claim.sessionPresent(), keepAlive);
-        claimed.setLeaving(null);
+        claimed.history().setLeaving(null);
         connection.negotiated(new Negotiated(
                 check.maximumPacketSize(),
                 connect.properties().integer(Property.TOPIC_ALIAS_MAXIMUM, 0),

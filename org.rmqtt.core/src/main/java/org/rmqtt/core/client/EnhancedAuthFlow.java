@@ -106,7 +106,7 @@ final class EnhancedAuthFlow {
     /** From now on a refusal ends a connection that has had its CONNACK. */
     void connected() {
         isConnected = true;
-        onRefused = refusal -> client.disconnect(refusal.reason(), refusal.detail());
+        onRefused = refusal -> client.disconnects().disconnect(refusal.reason(), refusal.detail());
     }
 
     private void pause() {

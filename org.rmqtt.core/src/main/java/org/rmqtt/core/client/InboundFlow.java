@@ -318,7 +318,7 @@ final class InboundFlow {
             processHeld();
         } catch (RuntimeException e) {
             LOG.error("Client {} at {} was disconnected after an internal error", client.name(), client.remote(), e);
-            client.disconnect(ReasonCode.UNSPECIFIED_ERROR, "internal error");
+            client.disconnects().disconnect(ReasonCode.UNSPECIFIED_ERROR, "internal error");
         }
     }
 
@@ -403,7 +403,7 @@ final class InboundFlow {
         if (end != null) {
             end.run();
         } else {
-            client.disconnect(ReasonCode.UNSPECIFIED_ERROR, "connection lost during backpressure");
+            client.disconnects().disconnect(ReasonCode.UNSPECIFIED_ERROR, "connection lost during backpressure");
         }
     }
 

@@ -20,11 +20,13 @@ public final class LoopDisconnector {
     public static void closeAll(LoopConnections connections, ReasonCode reason, Runnable done) {
         connections.context().loop().execute(() -> {
             for (ClientConnection connection : connections.all()) {
-                connection.disconnect(
-                        reason,
-                        reason == ReasonCode.SERVER_SHUTTING_DOWN
-                                ? "the broker is shutting down"
-                                : "this node is out of service");
+                connection
+                        .disconnects()
+                        .disconnect(
+                                reason,
+                                reason == ReasonCode.SERVER_SHUTTING_DOWN
+                                        ? "the broker is shutting down"
+                                        : "this node is out of service");
             }
             connections.context().loop().execute(done);
         });

@@ -147,7 +147,7 @@ public final class NodeAccess implements AccessControl {
 
     @Override
     public CompletionStage<Void> redirect(Predicate<ClientInfo> wanted, String serverReference) {
-        return forEach(wanted, client -> client.redirect(serverReference));
+        return forEach(wanted, client -> client.disconnects().redirect(serverReference));
     }
 
     private CompletionStage<Void> forEach(Predicate<ClientInfo> wanted, Consumer<ClientConnection> action) {

@@ -413,7 +413,7 @@ final class PublishFlow {
     private void refuse(Incoming incoming, Interception.Refuse refusal) {
         if (refusal.disconnect()) {
             context.clientEvents().publishRefused(session, incoming.message(), DropCause.REFUSED, false);
-            client.disconnect(refusal.reason(), refusal.reasonString());
+            client.disconnects().disconnect(refusal.reason(), refusal.reasonString());
         } else {
             routing.refuse(
                     incoming.message(), incoming.qos(), incoming.packetId(), refusal.reason(), refusal.reasonString());

@@ -9,6 +9,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.core.log.ProposalWindow;
 import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.session.ConnectionHistory;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.SessionServices;
@@ -352,7 +353,7 @@ final class SessionClaim {
     void abandon(long expiry) {
         long epoch = Objects.requireNonNull(granted).epoch();
         if (Objects.requireNonNull(session).epoch() == epoch) {
-            session.setLeaving(new Session.Leaving(expiry, false));
+            session.history().setLeaving(new ConnectionHistory.Leaving(expiry, false));
         }
         long now = client.context().env().currentTimeMillis();
         services()

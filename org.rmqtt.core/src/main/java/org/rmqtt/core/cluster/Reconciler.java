@@ -9,6 +9,7 @@ import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.session.ClusterSide;
+import org.rmqtt.core.session.ConnectionHistory;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.state.ClientRecord;
@@ -63,7 +64,8 @@ final class Reconciler {
         long epoch = client.epoch();
         if (suspects.getOrDefault(client.clientId(), -1L) == epoch
                 && (session == null || !session.residence().isRecovering())) {
-            Session.Leaving leaving = session == null ? null : session.leaving();
+            ConnectionHistory.Leaving leaving =
+                    session == null ? null : session.history().leaving();
             owed.add(new Command.Disconnected(
                     log.node(),
                     client.clientId(),

@@ -18,6 +18,8 @@ import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedReader;
+import org.rmqtt.core.retain.RetainedReplica;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.ItemProto;
@@ -83,15 +85,18 @@ final class RetainedRepair {
         progressNanos = hub.env().nanoTime();
         watch();
         if (usesOffers) {
-            ask(RetainedRepairProto.newBuilder().addAllDigests(retained.bucketDigests()), differing -> {
-                BitSet buckets = new BitSet();
-                differing.stream()
-                        .filter(bucket -> bucket >= 0 && bucket < RetainedMessages.BUCKETS)
-                        .forEach(buckets::set);
-                begin(retained.topics(buckets));
-            });
+            ask(
+                    RetainedRepairProto.newBuilder()
+                            .addAllDigests(retained.replica().bucketDigests()),
+                    differing -> {
+                        BitSet buckets = new BitSet();
+                        differing.stream()
+                                .filter(bucket -> bucket >= 0 && bucket < RetainedMessages.BUCKETS)
+                                .forEach(buckets::set);
+                        begin(retained.replica().topics(buckets));
+                    });
         } else {
-            begin(retained.topics());
+            begin(retained.replica().topics());
         }
     }
 
@@ -194,8 +199,8 @@ final class RetainedRepair {
         int end = Math.min(topics.size(), next + BATCH_TOPICS);
         for (long bytes = 0; next < end && bytes < windowBytes; next++) {
             String topic = topics.get(next);
-            RetainedMessages.Offer offer = retained.offer(topic);
-            RetainedMessages.Copy removal = offer == null ? retained.copy(topic, null) : null;
+            RetainedReplica.Offer offer = retained.replica().offer(topic);
+            RetainedReplica.Copy removal = offer == null ? retained.replica().copy(topic, null) : null;
             if (offer != null) {
                 step.addOffers(RetainedCopies.encode(offer));
                 offered.add(topic);
@@ -229,8 +234,8 @@ final class RetainedRepair {
         if (hub.lanes(loop).isFull(node)) {
             loop.schedule(() -> transfer(slots, from), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else if (from < slots.size()) {
-            List<RetainedSlot> batch = RetainedMessages.batch(slots, from);
-            CompletableFuture<Map<String, Message>> read = retained.read(batch, false, loop);
+            List<RetainedSlot> batch = RetainedReader.batch(slots, from);
+            CompletableFuture<Map<String, Message>> read = retained.reader().read(batch, false, loop);
             // a task of its own, so that a failure in it reaches the loop instead of a future
             var unused = read.whenComplete((found, failure) -> loop.execute(() -> {
                 if (failure == null) {
@@ -252,7 +257,7 @@ final class RetainedRepair {
         List<ItemProto> chunk = new ArrayList<>();
         for (int room = window.chunkBytes(); room > 0 && slots.hasNext(); ) {
             String topic = slots.next().topic();
-            RetainedMessages.Copy copy = retained.copy(topic, found.get(topic));
+            RetainedReplica.Copy copy = retained.replica().copy(topic, found.get(topic));
             if (copy != null) {
                 ItemProto item = item(RetainedCopies.encode(copy));
                 chunk.add(item);

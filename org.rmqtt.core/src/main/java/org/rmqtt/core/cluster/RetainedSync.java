@@ -9,6 +9,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedReplica;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.ItemProto;
@@ -109,12 +110,12 @@ final class RetainedSync {
     void joined(boolean isStoreSuspect) {
         long since = outage.ended(hub.env().currentTimeMillis());
         if (since != 0 && !hub.peers().isEmpty()) {
-            retained.doubtBefore(since);
+            retained.replica().doubtBefore(since);
         }
         synchronized (this) {
             if (isStoreSuspect && !hasJoined) {
                 isSuspect = true;
-                retained.doubtStore();
+                retained.replica().doubtStore();
             }
             hasJoined = true;
             comparisons.clear();
@@ -132,7 +133,7 @@ final class RetainedSync {
     synchronized void describe(HeartbeatProto.Builder heartbeat) {
         store = heartbeat.getStore();
         heartbeat.setRetainedSettled(settle()).setRetainedSuspect(isSuspect).setRetainedRepair(true);
-        RetainedMessages.Summary summary = retained.summary(store);
+        RetainedReplica.Summary summary = retained.replica().summary(store);
         heartbeat
                 .setRetainedDigest(summary.digest())
                 .setRetainedIncomplete(summary.isIncomplete())
@@ -148,23 +149,23 @@ final class RetainedSync {
     synchronized boolean settle() {
         List<Comparison> others =
                 hub.peers().stream().map(peer -> comparisons.get(peer.id())).toList();
-        long generation = retained.summary(store).generation();
+        long generation = retained.replica().summary(store).generation();
         List<Comparison> witnesses = others.stream()
                 .filter(other -> other != null && knowsBetter(other) && other.caughtUpGeneration == generation)
                 .toList();
         if (!witnesses.isEmpty()) {
             int discarded = 0;
             for (Comparison witness : witnesses) {
-                discarded += retained.discardDeleted(witness.caughtUpWith, this::isOwn);
+                discarded += retained.replica().discardDeleted(witness.caughtUpWith, this::isOwn);
             }
             if (discarded > 0) {
                 LOG.info("Discarded {} retained messages that were deleted while this node was offline", discarded);
             }
-            retained.trustStore();
+            retained.replica().trustStore();
             settled = true;
         } else if (nanos.getAsLong() - joinedNanos > SETTLE_NANOS
                 && others.stream().noneMatch(other -> other == null || knowsBetter(other))) {
-            retained.trustStore();
+            retained.replica().trustStore();
             settled = true;
         }
         isSuspect &= !settled;
@@ -187,7 +188,7 @@ final class RetainedSync {
         if (peers.isEmpty() || retained.count() == 0) {
             return true;
         }
-        RetainedMessages.Summary own = retained.summary(store);
+        RetainedReplica.Summary own = retained.replica().summary(store);
         return !own.holdsBack()
                 && peers.stream()
                         .allMatch(peer -> comparisons.containsKey(peer.id())
@@ -204,7 +205,7 @@ final class RetainedSync {
         comparison.isSuspect = heartbeat.getRetainedSuspect();
         comparison.isIncomplete = heartbeat.getRetainedIncomplete();
         comparison.understandsOffers = heartbeat.getRetainedRepair();
-        RetainedMessages.Summary own = retained.summary(store);
+        RetainedReplica.Summary own = retained.replica().summary(store);
         comparison.equal = heartbeat.getRetainedDigest() == own.digest();
         if (comparison.equal) {
             caughtUp(comparison, heartbeat.getRetainedWatermarks(), own.generation());
@@ -220,7 +221,7 @@ final class RetainedSync {
     }
 
     private void caughtUp(Comparison comparison, RetainedWatermarksProto watermarks, long sinceGeneration) {
-        retained.caughtUp(watermarks, sinceGeneration);
+        retained.replica().caughtUp(watermarks, sinceGeneration);
         comparison.caughtUpWith = watermarks;
         comparison.caughtUpGeneration = sinceGeneration;
     }
@@ -229,14 +230,14 @@ final class RetainedSync {
     private synchronized void trackRepair(long node, RetainedRepairProto request) {
         Comparison comparison = comparisons.get(node);
         if (comparison != null && request.getDigestsCount() > 0) {
-            comparison.repairGeneration = retained.summary(store).generation();
+            comparison.repairGeneration = retained.replica().summary(store).generation();
         } else if (comparison != null && request.hasWatermarks()) {
             caughtUp(comparison, request.getWatermarks(), comparison.repairGeneration);
         }
     }
 
     private void repair(long node, Comparison comparison) {
-        RetainedMessages.Summary own = retained.summary(store);
+        RetainedReplica.Summary own = retained.replica().summary(store);
         NodeRef peer = hub.peer(node);
         RetainedRepair repair = new RetainedRepair(retained, hub, loop, node, () -> ++lastRequest, ended -> {
             repairs.remove(node, ended);
@@ -284,7 +285,8 @@ final class RetainedSync {
                 .setReply(true)
                 .setRequest(request.getRequest())
                 .setWindowBytes(retained.windowBytes());
-        List<Long> digests = request.getDigestsCount() == 0 ? List.of() : retained.bucketDigests();
+        List<Long> digests =
+                request.getDigestsCount() == 0 ? List.of() : retained.replica().bucketDigests();
         for (int i = 0; i < Math.min(digests.size(), request.getDigestsCount()); i++) {
             if (digests.get(i) != request.getDigests(i)) {
                 reply.addWanted(i);

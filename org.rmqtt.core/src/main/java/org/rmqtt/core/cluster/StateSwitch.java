@@ -88,7 +88,7 @@ final class StateSwitch implements StateReplica.Watcher {
                 ref,
                 leftBehind,
                 before instanceof Membership.Expelled expelled ? Optional.of(expelled.former()) : Optional.empty());
-        parts.retained().replicate(parts.nodeId());
+        parts.retained().replica().replicate(parts.nodeId());
         retainedSync.joined(inboxes.kept().identity().isSuspect());
         parts.side().setLeftBehind(Set.of());
         parts.side().setEverywhere(this::whenAppliedEverywhere);

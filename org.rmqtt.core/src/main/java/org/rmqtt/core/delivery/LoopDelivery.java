@@ -164,7 +164,8 @@ public final class LoopDelivery {
     /** Reads the newest message of a topic, and lets it follow an older one unless it has been replaced by then. */
     private void deliverEvicted(RetainedMessages retained, RetainedSlot slot) {
         long number = slot.number();
-        retained.read(List.of(slot), true, loop::execute)
+        retained.reader()
+                .read(List.of(slot), true, loop::execute)
                 .thenAccept(found -> loop.execute(() -> {
                     openInbox();
                     Message newest = found.get(slot.topic());

@@ -13,6 +13,7 @@ import org.rmqtt.core.log.LocalLog;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.recovery.StandaloneState;
+import org.rmqtt.core.session.ConnectionHistory;
 import org.rmqtt.core.session.Inboxes;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionReaper;
@@ -88,9 +89,9 @@ public final class StandaloneLog implements StandaloneState, Inboxes {
     }
 
     /** How the connection of a client has ended; null if it is connected, or has not been connected to this process. */
-    public Session.Leaving leaving(String clientId) {
+    public ConnectionHistory.Leaving leaving(String clientId) {
         Session session = parts.registry().get(clientId);
-        return session == null || session.isOnline() ? null : session.leaving();
+        return session == null || session.isOnline() ? null : session.history().leaving();
     }
 
     /** Reads the state while nothing is applied; any thread. */
@@ -215,7 +216,7 @@ public final class StandaloneLog implements StandaloneState, Inboxes {
         importAll(sessions);
         for (Imports.Session each : sessions) {
             String clientId = each.client().clientId();
-            Session.Leaving leaving = leaving(clientId);
+            ConnectionHistory.Leaving leaving = leaving(clientId);
             // the cluster may no longer have accepted the news that a client has disconnected
             if (leaving != null) {
                 apply(new Command.Disconnected(

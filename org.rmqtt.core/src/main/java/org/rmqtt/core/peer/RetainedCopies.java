@@ -9,7 +9,8 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.retain.RetainedMessages.Copy;
+import org.rmqtt.core.retain.RetainedReplica;
+import org.rmqtt.core.retain.RetainedReplica.Copy;
 import org.rmqtt.wire.RetainedOfferProto;
 import org.rmqtt.wire.RetainedProto;
 import org.rmqtt.wire.codec.WireMessages;
@@ -34,26 +35,27 @@ public final class RetainedCopies {
         this.counters = counters;
     }
 
-    /** A topic as it is now, for other nodes; null if {@link RetainedMessages#copy} is. */
+    /** A topic as it is now, for other nodes; null if {@link RetainedReplica#copy} is. */
     public RetainedProto current(String topic, Message known) {
-        Copy copy = retained.copy(topic, known);
+        Copy copy = retained.replica().copy(topic, known);
         return copy == null ? null : encode(copy);
     }
 
     /** Whether this node wants the message of an offer. One from the future is wanted, so that {@link #merge} reports it. */
     public boolean wants(RetainedOfferProto offer) {
         return isTooFarAhead(offer.getVersionTime())
-                || retained.wants(new RetainedMessages.Offer(
-                        offer.getTopic(),
-                        offer.getVersionTime(),
-                        offer.getVersionNode(),
-                        offer.getNumber(),
-                        offer.getCreatedMillis(),
-                        offer.getWeight()));
+                || retained.replica()
+                        .wants(new RetainedReplica.Offer(
+                                offer.getTopic(),
+                                offer.getVersionTime(),
+                                offer.getVersionNode(),
+                                offer.getNumber(),
+                                offer.getCreatedMillis(),
+                                offer.getWeight()));
     }
 
     /** An offer for other nodes. */
-    public static RetainedOfferProto encode(RetainedMessages.Offer offer) {
+    public static RetainedOfferProto encode(RetainedReplica.Offer offer) {
         return RetainedOfferProto.newBuilder()
                 .setTopic(offer.topic())
                 .setVersionTime(offer.versionTime())
@@ -99,10 +101,11 @@ public final class RetainedCopies {
         try {
             Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
             Copy copy = new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode());
-            RetainedMessages.Merged merged = retained.merge(copy, message != null && Ticket.isNeededFor(message));
-            if (merged == RetainedMessages.Merged.DEFERRED) {
+            RetainedReplica.Merged merged =
+                    retained.replica().merge(copy, message != null && Ticket.isNeededFor(message));
+            if (merged == RetainedReplica.Merged.DEFERRED) {
                 deferred.incrementAndGet();
-            } else if (merged == RetainedMessages.Merged.TAKEN) {
+            } else if (merged == RetainedReplica.Merged.TAKEN) {
                 counters.add(Counter.RETAINED_REPLICATED);
                 if (message != null) {
                     taken.accept(message);

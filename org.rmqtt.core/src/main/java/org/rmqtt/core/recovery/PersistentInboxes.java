@@ -152,7 +152,7 @@ public final class PersistentInboxes implements PersistentPart {
         if (session.isEnded() || session.inbox().isPersistent()) {
             found.records().clear();
         } else {
-            session.restore(InboxLog.committed(found.records(), journalOf(session.loop())), found.loader(), null);
+            session.restore(InboxLog.committed(found.records(), journalOf(session.loop())), found.loader());
         }
     }
 

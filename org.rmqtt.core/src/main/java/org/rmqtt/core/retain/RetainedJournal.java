@@ -19,25 +19,25 @@ import org.slf4j.LoggerFactory;
 public final class RetainedJournal {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedJournal.class);
 
+    private final Object lock;
     private final Environment env;
-
-    /** Also the lock. */
-    private final RetainedMessages retained;
-
+    private final RetainedTable table;
     private final RetainedTree trie;
     private final RetainedPayloads payloads;
     private final RetainedTombstones tombstones;
     private final RetainedReader reader;
 
     RetainedJournal(
+            Object lock,
             Environment env,
-            RetainedMessages retained,
+            RetainedTable table,
             RetainedTree trie,
             RetainedPayloads payloads,
             RetainedTombstones tombstones,
             RetainedReader reader) {
+        this.lock = lock;
         this.env = env;
-        this.retained = retained;
+        this.table = table;
         this.trie = trie;
         this.payloads = payloads;
         this.tombstones = tombstones;
@@ -98,7 +98,7 @@ public final class RetainedJournal {
     /** Attaches a journal instead of any previous one. A message or deletion in memory is newer than a recovered one. */
     public void restore(Journal journal, Recovery recovery) {
         long now = env.currentTimeMillis();
-        synchronized (retained) {
+        synchronized (lock) {
             payloads.detach();
             tombstones.unwriteAll();
             // before the journal is attached: their record numbers are those of another one
@@ -124,7 +124,7 @@ public final class RetainedJournal {
             }
             for (RetainedSlot slot : recovery.slots.values()) {
                 if (!slot.isExpired(now) && takesRecovered(slot.topic())) {
-                    retained.recover(slot);
+                    table.recover(slot);
                 } else {
                     journal.drop(slot.record);
                 }
@@ -143,13 +143,13 @@ public final class RetainedJournal {
     private void loseEvicted(Predicate<RetainedSlot> survives) {
         List<RetainedSlot> lost = trie.list(slot -> slot.isEvicted() && !survives.test(slot));
         if (!lost.isEmpty()) {
-            retained.lose(lost);
+            table.lose(lost);
         }
     }
 
     /** The suspended journal can be read again. */
     public void resume() {
-        synchronized (retained) {
+        synchronized (lock) {
             payloads.setSuspended(false);
             payloads.trim();
         }
@@ -162,7 +162,7 @@ public final class RetainedJournal {
 
     /** Reads and evicts no more. Evicted messages stay in the index, and their readers wait for the journal's return. */
     public void suspend() {
-        synchronized (retained) {
+        synchronized (lock) {
             payloads.setSuspended(true);
         }
         reader.abort();
@@ -175,7 +175,7 @@ public final class RetainedJournal {
 
     /** Sets whether the journal persists retained messages. If not, this blocks while it moves them to memory. */
     public void setPersistent(boolean isPersistent) {
-        synchronized (retained) {
+        synchronized (lock) {
             if (payloads.isPersistent() == isPersistent) {
                 return;
             }
@@ -193,7 +193,7 @@ public final class RetainedJournal {
     private void moveToMemory() {
         String reason = "the memory limit is reached";
         try {
-            retained.forEachBlocking(trie.list(RetainedSlot::isEvicted), this::moveToMemory);
+            reader.forEachBlocking(trie.list(RetainedSlot::isEvicted), this::moveToMemory);
         } catch (IllegalStateException e) {
             reason = e.getMessage();
         }
@@ -206,7 +206,7 @@ public final class RetainedJournal {
     }
 
     private boolean moveToMemory(Message message) {
-        synchronized (retained) {
+        synchronized (lock) {
             RetainedSlot slot = trie.slot(message.topic());
             if (slot != null && slot.isEvicted() && slot.holds(message)) {
                 if (!payloads.admits(slot.weight())) {

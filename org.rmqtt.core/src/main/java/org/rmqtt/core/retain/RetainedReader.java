@@ -13,9 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.codec.WireMessages;
 
@@ -23,10 +25,17 @@ import org.rmqtt.wire.codec.WireMessages;
  * Reads evicted retained messages from the journal, with a bound on the bytes that all readers together have in flight. Each reader
  * waits for one batch at a time, which bounds the queue. Thread-safe.
  */
-final class RetainedReader {
+public final class RetainedReader {
     static final long MAX_BYTES_IN_FLIGHT = 4 << 20;
 
+    private static final int BATCH_MESSAGES = 256;
+    private static final int BATCH_BYTES = 512 * 1024;
+
+    /** How long a thread that may block waits for one batch. */
+    private static final long READ_TIMEOUT_MILLIS = 30_000;
+
     private final Object lock;
+    private final Environment env;
     private final RetainedPayloads payloads;
     private final Consumer<List<RetainedSlot>> onLost;
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
@@ -54,14 +63,54 @@ final class RetainedReader {
     }
 
     /** {@code onLost} gets the slots whose records the journal does not have, under the lock. */
-    RetainedReader(Object lock, RetainedPayloads payloads, Consumer<List<RetainedSlot>> onLost) {
+    RetainedReader(Object lock, Environment env, RetainedPayloads payloads, Consumer<List<RetainedSlot>> onLost) {
         this.lock = lock;
+        this.env = env;
         this.payloads = payloads;
         this.onLost = onLost;
     }
 
-    /** See {@link RetainedMessages#read}. */
-    CompletableFuture<Map<String, Message>> read(List<RetainedSlot> slots, boolean isCached, Executor executor) {
+    /** The slots from an index on that one {@link #read} should ask for; at least one. */
+    public static List<RetainedSlot> batch(List<RetainedSlot> slots, int from) {
+        int to = from;
+        for (long bytes = 0; to < slots.size() && to - from < BATCH_MESSAGES && bytes < BATCH_BYTES; to++) {
+            bytes += slots.get(to).weight();
+        }
+        return slots.subList(from, to);
+    }
+
+    /**
+     * Gives a sink the messages of some slots, on the calling thread, until it returns false. Blocks while it reads.
+     *
+     * @throws IllegalStateException if the journal is needed and does not answer
+     */
+    public void forEachBlocking(List<RetainedSlot> slots, Predicate<Message> sink) {
+        for (int next = 0; next < slots.size(); ) {
+            List<RetainedSlot> batch = batch(slots, next);
+            next += batch.size();
+            CompletableFuture<Map<String, Message>> read = read(batch, false, Runnable::run);
+            if (!read.isDone() && !env.await(read, READ_TIMEOUT_MILLIS) || read.isCompletedExceptionally()) {
+                throw unavailable();
+            }
+            Map<String, Message> found = read.getNow(Map.of());
+            for (RetainedSlot slot : batch) {
+                Message message = found.get(slot.topic());
+                if (message != null && !sink.test(message)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /**
+     * Fetches the messages of a {@link #batch} of slots; never waits. A caller asks for one batch at a time.
+     *
+     * @param isCached whether messages that are read from the journal are put into the cache
+     * @param executor completes the result, unless that is complete on return
+     * @return the messages by topic, without those that are removed, and possibly without those that are replaced meanwhile; fails with
+     *     an {@link IllegalStateException} if the journal is needed and is not there
+     */
+    public CompletableFuture<Map<String, Message>> read(List<RetainedSlot> slots, boolean isCached, Executor executor) {
         Map<String, Message> resident = resident(slots);
         if (resident != null) {
             return CompletableFuture.completedFuture(resident);
@@ -91,7 +140,7 @@ final class RetainedReader {
         return found;
     }
 
-    static IllegalStateException unavailable() {
+    private static IllegalStateException unavailable() {
         return new IllegalStateException("retained messages cannot be read while the session storage is unavailable");
     }
 

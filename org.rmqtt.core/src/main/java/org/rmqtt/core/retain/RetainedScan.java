@@ -25,7 +25,7 @@ public final class RetainedScan {
      * Starts a scan, which leaves the cache as it is. A message that is removed meanwhile is skipped.
      *
      * @param sink returns whether it wants more; it runs on the calling thread or on that of the journal, and must not block
-     * @return completes with the number of slots that were passed, or fails as {@link RetainedMessages#read} does; cancelling it
+     * @return completes with the number of slots that were passed, or fails as {@link RetainedReader#read} does; cancelling it
      *     ends the scan
      */
     public static CompletableFuture<Integer> of(
@@ -37,8 +37,9 @@ public final class RetainedScan {
 
     private void proceed() {
         while (next < slots.size() && !done.isDone()) {
-            List<RetainedSlot> batch = RetainedMessages.batch(slots, next);
-            CompletableFuture<Void> step = retained.read(batch, false, Runnable::run)
+            List<RetainedSlot> batch = RetainedReader.batch(slots, next);
+            CompletableFuture<Void> step = retained.reader()
+                    .read(batch, false, Runnable::run)
                     .thenAccept(found -> pass(batch, found))
                     .exceptionally(this::fail);
             if (!step.isDone()) {

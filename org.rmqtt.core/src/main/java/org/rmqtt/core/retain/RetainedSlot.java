@@ -97,7 +97,7 @@ public final class RetainedSlot {
         return topic;
     }
 
-    /** The message if it is in memory; null if it must be {@linkplain RetainedMessages#read read}, or has been removed. */
+    /** The message if it is in memory; null if it must be {@linkplain RetainedReader#read read}, or has been removed. */
     public Message cached() {
         return message;
     }

@@ -7,7 +7,7 @@ import java.util.function.BiPredicate;
 /**
  * Which node changed the retained message of which topic when, by a hybrid clock: wall clock milliseconds in the upper 48
  * bits, a counter in the lower 16. The newer version wins on every node. A removal leaves a tombstone for an hour, so that
- * an older message from elsewhere does not bring the topic back. The version of a message is in its slot. Guarded by the {@link RetainedMessages} that owns it.
+ * an older message from elsewhere does not bring the topic back. The version of a message is in its slot. Guarded by the lock of {@link RetainedMessages}.
  */
 final class RetainedVersions {
     /** How long a removal is remembered, in milliseconds. */

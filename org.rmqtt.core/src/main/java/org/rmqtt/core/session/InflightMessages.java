@@ -103,7 +103,7 @@ public final class InflightMessages {
 
     /** Once a second: updates the {@link PingHeadroom}. CONNECT counts as a PINGREQ. */
     public void prepareForPing(int secondsSincePing) {
-        int keepAlive = session().keepAliveSeconds();
+        int keepAlive = session().history().keepAliveSeconds();
         if (headroom == null
                 && window.size() > PingHeadroom.MIN_WINDOW
                 && keepAlive > 0

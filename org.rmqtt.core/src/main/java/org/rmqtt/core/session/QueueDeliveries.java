@@ -238,7 +238,7 @@ final class QueueDeliveries {
     /** The connection has ended. The oldest delivery ends first. */
     void close() {
         isClosed = true;
-        boolean hasSentDisconnect = outbound.session().leaving() != null;
+        boolean hasSentDisconnect = outbound.session().history().leaving() != null;
         for (Inflight sent : inFlight()) {
             outbound.inflightMessages().remove(sent);
             if (hasSentDisconnect) {

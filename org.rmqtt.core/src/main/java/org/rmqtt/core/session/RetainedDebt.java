@@ -263,7 +263,7 @@ final class RetainedDebt {
         }
         isReading = true;
         SessionLoop loop = session.loop();
-        store.read(slots, true, loop).whenComplete((found, failure) -> {
+        store.reader().read(slots, true, loop).whenComplete((found, failure) -> {
             if (failure == null) {
                 loop.execute(() -> resume(found));
             } else {

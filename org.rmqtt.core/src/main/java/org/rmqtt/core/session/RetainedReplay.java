@@ -13,6 +13,7 @@ import org.rmqtt.api.topic.TopicIndex;
 import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.budget.WorkAccount;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedReader;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.topic.DirectTopics;
 
@@ -168,7 +169,7 @@ public final class RetainedReplay {
 
     /** The slots to read, beginning with that of {@link #peek}. */
     List<RetainedSlot> batch() {
-        return List.copyOf(RetainedMessages.batch(slots, next));
+        return List.copyOf(RetainedReader.batch(slots, next));
     }
 
     /** The message of {@link #peek} has been sent. */

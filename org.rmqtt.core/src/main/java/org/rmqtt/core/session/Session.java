@@ -2,9 +2,6 @@ package org.rmqtt.core.session;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.IntStream;
-import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
@@ -25,19 +22,18 @@ import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.SessionNumbers;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
-import org.rmqtt.core.routing.Recipient;
+import org.rmqtt.core.routing.MergingRecipient;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.LastConnect;
-import org.rmqtt.wire.LastConnectProto;
 
 /**
  * The session of one client on this node, MQTT 5.0 section 4.1. It belongs to one loop for its whole life; a connection
  * that is accepted on another loop moves to this one. Only {@link #clientId}, {@link #loop}, {@link #epoch} and {@link
  * #isOnline} may be used by other threads.
  */
-public final class Session implements LocalClient {
+public final class Session extends MergingRecipient implements LocalClient {
     // lives as long as the session
     private final String clientId;
     /** Null outside the tenants. It follows from the client id, so it needs no storage and no plug-in. */
@@ -48,6 +44,7 @@ public final class Session implements LocalClient {
     private final Outbound outbound;
     private final PacketIdSet unreleased = new PacketIdSet();
     private final SessionResidence residence;
+    private final ConnectionHistory history;
     private EarlierMessages earlier;
     private RewrittenFilters rewritten;
     private SessionDrops drops;
@@ -55,14 +52,11 @@ public final class Session implements LocalClient {
     private DelayedInbox delayed;
     private volatile long epoch;
     private volatile long previousEpoch = -1;
-    /** Null unless this node is the primary of a replicated inbox. */
-    private volatile Followers followers;
+    /** Null until a cluster needs it. */
+    private volatile SessionReplication replication;
 
     private long commandNumber;
     private int subscriptions;
-    private volatile Leaving leaving;
-    /** Null unless a connection has taken the session over while a will was pending. */
-    private DiscardedWills discardedWills;
 
     private ClientInfo client;
     private ClientInfo localClient;
@@ -70,26 +64,8 @@ public final class Session implements LocalClient {
     /** Guarded by the entry of this session in the {@link SessionRegistry}. */
     int identityBytes;
 
-    private final int createdSeconds;
-    private int connectedSeconds;
-    private int disconnectedSeconds;
-    private String disconnectedReason;
-    private char keepAliveSeconds;
-    private boolean cleanStart;
-    private boolean sessionPresent;
-
     // lives as long as the connection
     private volatile SessionConnection connection;
-
-    // lives for one turn of a message
-
-    private long mergeTurn = -1;
-    private QoS mergedQos;
-    private boolean mergedRetain;
-    private IntStream.Builder mergedIds;
-
-    /** Null unless a large fan-out has not delivered what was gathered yet. */
-    private Consumer<Recipient> deferred;
 
     /** A session without a connection, on a loop of its own choice. */
     public Session(String clientId, LoopContext context, long epoch) {
@@ -102,7 +78,7 @@ public final class Session implements LocalClient {
         this.context = context;
         this.epoch = epoch;
         this.residence = residence;
-        this.createdSeconds = nowSeconds();
+        this.history = new ConnectionHistory(context.env().currentTimeMillis());
         this.inbox = new Inbox(context.inboxes(), residence.isRecovering());
         this.outbound = new Outbound(this);
     }
@@ -140,6 +116,11 @@ public final class Session implements LocalClient {
     /** Where the session is. */
     public SessionResidence residence() {
         return residence;
+    }
+
+    /** How its connections began and ended; any thread. */
+    public ConnectionHistory history() {
+        return history;
     }
 
     /** Moves the content between the nodes of a broadcast cluster; on the loop. */
@@ -184,6 +165,7 @@ public final class Session implements LocalClient {
             return;
         }
         long number = journal.node().sessionOf(clientId, epoch);
+        Followers followers = followers();
         if (followers != null) {
             inbox.log().records().attachAsSource();
             followers.journalChanged();
@@ -200,33 +182,23 @@ public final class Session implements LocalClient {
         }
     }
 
-    private void open(InboxLog log) {
+    /** Opens an empty log, and writes the content of the session to it. */
+    void open(InboxLog log) {
         inbox.open(log);
         unreleased.toList().forEach(packetId -> inbox.received().complete(packetId));
         new OutboundContent(outbound).persistAll();
     }
 
-    /** This node becomes the primary with what the session holds now; {@code log} is the session's own if it has one. */
-    public void lead(InboxLog log, Followers newFollowers) {
+    /** Continues with the records of an earlier process, on a single node. */
+    public void restore(InboxLog log, InboxLoader loader) {
         assert loop().isInside();
         completeDeferred();
-        followers = newFollowers;
-        outbound.inflightMessages().randomizePacketIds();
-        if (!inbox.isPersistent()) {
-            open(log);
-        }
-        inbox.checkpointIfDue();
+        replication = null;
+        load(log, loader);
     }
 
-    /**
-     * Continues with the records of a replica or of an earlier process.
-     *
-     * @param newFollowers null on a single node
-     */
-    public void restore(InboxLog log, InboxLoader loader, Followers newFollowers) {
-        assert loop().isInside();
-        completeDeferred();
-        followers = newFollowers;
+    /** Opens a log that has records, and adds their content to the session. */
+    void load(InboxLog log, InboxLoader loader) {
         RecoveredContent content = inbox.open(log, loader);
         inbox.received().packetIds().forEach(unreleased::add);
         new OutboundContent(outbound).restore(content);
@@ -236,9 +208,14 @@ public final class Session implements LocalClient {
         inbox.checkpointIfDue();
         if (residence.isRecovering()) {
             outbound.inflightMessages().randomizePacketIds();
-            residence.moveTo(Residence.RESIDENT, loop());
-            outbound.release();
+            endRecovery();
         }
+    }
+
+    /** Releases the messages that were held during the recovery. */
+    void endRecovery() {
+        residence.moveTo(Residence.RESIDENT, loop());
+        outbound.release();
     }
 
     /** Runs an action when the session is no longer recovering; its recovery is moved to the front of the queue. */
@@ -250,48 +227,22 @@ public final class Session implements LocalClient {
 
     /** The followers; null unless this node is the primary and has the content. Any thread. */
     public Followers followers() {
-        return followers;
+        SessionReplication current = replication;
+        return current == null ? null : current.followers();
+    }
+
+    /** Changes the role of this node for the inbox; on the loop. */
+    public SessionReplication replication() {
+        assert loop().isInside();
+        if (replication == null) {
+            replication = new SessionReplication(this);
+        }
+        return replication;
     }
 
     /** Whether the shared state names replicas of the inbox; any thread. */
     public boolean isReplicated() {
-        return residence.isRecovering() || followers != null;
-    }
-
-    /** Another node is the primary: ends the session here, and returns whether its records remain as a replica. */
-    public boolean surrender(String why) {
-        assert loop().isInside();
-        completeDeferred();
-        if (isEnded()) {
-            return false;
-        }
-        if (followers == null) {
-            // whoever has sent the held messages sends them to the new primary too
-            disconnect(why);
-            empty(Residence.SURRENDERED);
-            return false;
-        }
-        disconnect(why);
-        leave(Residence.SURRENDERED);
-        new OutboundContent(outbound).surrender();
-        inbox.leave();
-        return true;
-    }
-
-    /** The node has left its cluster: the inbox continues with one replica. */
-    public void goOnAlone() {
-        assert loop().isInside();
-        completeDeferred();
-        if (residence.isRecovering()) {
-            LoopJournal journal = context.delivery().persistence().journal();
-            inbox.open(InboxLog.committed(new RecordSet(journal.node()), journal));
-            residence.moveTo(Residence.RESIDENT, loop());
-            outbound.release();
-        } else if (followers != null && !isEnded()) {
-            followers = null;
-            inbox.log().replicateTo(null);
-        }
-        persist();
+        return residence.isRecovering() || followers() != null;
     }
 
     /** What the session shares with others of its loop. */
@@ -386,10 +337,6 @@ public final class Session implements LocalClient {
         return connection;
     }
 
-    int keepAliveSeconds() {
-        return keepAliveSeconds;
-    }
-
     /** Whether the session is over. */
     public boolean isEnded() {
         return residence.state().isFinal();
@@ -409,7 +356,8 @@ public final class Session implements LocalClient {
         return LastConnects.client(clientId, (record == null ? LastConnect.NONE : record.lastConnect()).proto());
     }
 
-    private ClientRecord record() {
+    /** The client in the shared state, or null. */
+    ClientRecord record() {
         return context.delivery().routing().client(clientId);
     }
 
@@ -417,63 +365,6 @@ public final class Session implements LocalClient {
     public void setClient(ClientInfo now) {
         client = now;
         localClient = Tenant.localView(now);
-    }
-
-    private int nowSeconds() {
-        return (int) (context.env().currentTimeMillis() / 1000);
-    }
-
-    /** What an operator sees of the session; null once it has ended, and while its first CONNECT on this node is in progress. */
-    ClientView view() {
-        SessionConnection current = connection;
-        if (isEnded()) {
-            return null;
-        }
-        if (client == null) {
-            return restoredView();
-        }
-        long expirySeconds = leaving == null ? 0 : leaving.expirySeconds();
-        return new ClientView(
-                client,
-                current != null,
-                cleanStart,
-                sessionPresent,
-                keepAliveSeconds,
-                current == null ? expirySeconds : current.sessionExpirySeconds(),
-                millis(createdSeconds),
-                millis(connectedSeconds),
-                current == null ? millis(disconnectedSeconds) : 0,
-                current == null ? disconnectedReason : null,
-                subscriptions - rewrites(),
-                outbound.queued(),
-                outbound.maxQueued(),
-                outbound.inflight(),
-                current == null ? 0 : client.connection().policy().delivery().maxInflight());
-    }
-
-    /** After a restart or a move, only the shared state knows the client. */
-    private ClientView restoredView() {
-        ClientRecord record = record();
-        if (record == null || record.isOnline()) {
-            return null;
-        }
-        LastConnectProto last = record.lastConnect().proto();
-        return new ClientView(
-                LastConnects.client(clientId, last),
-                false,
-                last.getCleanStart(),
-                last.getSessionPresent(),
-                last.getKeepAliveSeconds(),
-                record.expirySeconds(),
-                millis(createdSeconds),
-                last.getConnectedSeconds() * 1000,
-                record.timeMillis() / 1000 * 1000,
-                "unknown",
-                record.subscriptionCount(),
-                outbound.queued(),
-                outbound.maxQueued(),
-                outbound.inflight(),
-                0);
     }
 
     /** Made with the first message that is dropped. */
@@ -492,10 +383,6 @@ public final class Session implements LocalClient {
     /** Why the messages of this session are dropped once it has ended. */
     DropCause endCause() {
         return endCause;
-    }
-
-    private static long millis(int seconds) {
-        return Integer.toUnsignedLong(seconds) * 1000;
     }
 
     /** How many subscriptions the client has. */
@@ -520,24 +407,6 @@ public final class Session implements LocalClient {
         return ++commandNumber;
     }
 
-    /**
-     * How the last connection ended.
-     *
-     * @param expirySeconds the session expiry interval
-     * @param sendWill whether its will is owed
-     */
-    public record Leaving(long expirySeconds, boolean sendWill) {}
-
-    /** Keeps how the last connection ended; null while there is one. */
-    public void setLeaving(Leaving newLeaving) {
-        leaving = newLeaving;
-    }
-
-    /** How the last connection ended, or null; any thread. */
-    public Leaving leaving() {
-        return leaving;
-    }
-
     // ---- delivery
 
     @Override
@@ -548,9 +417,7 @@ public final class Session implements LocalClient {
         if (residence.state() == Residence.TRANSFERRED && DirectTopics.is(message.topic())) {
             context.loop().execute(() -> context.delivery().route(message));
         }
-        if (isEnded()
-                || options.noLocal() && clientId.equals(message.origin().clientId())
-                || !isNew(message, null, false)) {
+        if (!wants(message, options) || !isNew(message, null, false)) {
             return;
         }
         outbound.accept(
@@ -599,59 +466,17 @@ public final class Session implements LocalClient {
     }
 
     @Override
-    public boolean gather(long turn, Message message, LocalSubscription subscription) {
-        completeDeferred();
-        SubscriptionOptions options = subscription.options();
-        if (isEnded() || options.noLocal() && clientId.equals(message.origin().clientId())) {
-            return false;
-        }
-        boolean first = mergeTurn != turn;
-        if (first) {
-            mergeTurn = turn;
-            mergedQos = options.qos();
-            mergedRetain = options.retainAsPublished();
-            mergedIds = null;
-        } else {
-            mergedQos = mergedQos.max(options.qos());
-            mergedRetain |= options.retainAsPublished();
-        }
-        if (options.subscriptionId() != 0) {
-            mergedIds = (mergedIds == null ? IntStream.builder() : mergedIds).add(options.subscriptionId());
-        }
-        return first;
+    protected boolean wants(Message message, SubscriptionOptions options) {
+        return !isEnded()
+                && !(options.noLocal() && clientId.equals(message.origin().clientId()));
     }
 
     @Override
-    public void defer(Consumer<Recipient> delivery) {
-        deferred = delivery;
-    }
-
-    @Override
-    public boolean completeDeferred() {
-        Consumer<Recipient> delivery = deferred;
-        if (delivery == null) {
-            return false;
-        }
-        deferred = null;
-        delivery.accept(this);
-        return true;
-    }
-
-    @Override
-    public void deliverMerged(Message message, SharedFrames shared) {
+    protected void deliverCopy(Message message, QoS qos, boolean retain, int[] ids, SharedFrames shared) {
         assert loop().isInside();
-        int[] ids = mergedIds == null ? null : mergedIds.build().toArray();
-        mergedIds = null;
-        if (!isNew(message, null, false)) {
-            return;
+        if (isNew(message, null, false)) {
+            outbound.accept(message, qos, retain, ids, shared, null);
         }
-        outbound.accept(
-                message,
-                mergedQos.min(message.qos()),
-                mergedRetain && message.retain(),
-                ids,
-                ids == null ? shared : null,
-                null);
     }
 
     /** A message that follows the client, because its previous node has not acknowledged it; {@code share} may be null. */
@@ -686,36 +511,22 @@ public final class Session implements LocalClient {
         if (connection != null) {
             letGo().loseSession(ReasonCode.SESSION_TAKEN_OVER, "another connection uses the client id");
         }
-        if (!context.services().wills().isOwed(clientId, newEpoch)) {
-            discardedWills = null;
-        } else if (newEpoch != epoch && hasDiscardedWill(epoch)) {
-            discardedWills = discardedWills == null ? new DiscardedWills() : discardedWills;
-            discardedWills.add(epoch);
-        }
+        history.takenOver(epoch, newEpoch, context.services().wills().isOwed(clientId, newEpoch));
         epoch = newEpoch;
         commandNumber = 0;
-    }
-
-    /** Whether the connection of an epoch is known to have ended without a will. */
-    boolean hasDiscardedWill(long itsEpoch) {
-        return itsEpoch == epoch
-                ? leaving != null && !leaving.sendWill()
-                : discardedWills != null && discardedWills.contains(itsEpoch);
     }
 
     /** A client is connected to the session; what its CONNECT says is kept for operators. */
     public void attach(
             SessionConnection newConnection, ClientInfo newClient, Connect connect, boolean present, int keepAlive) {
         assert loop().isInside();
-        if (followers == null && !context.services().cluster().inboxes().begin(this)) {
+        if (followers() == null && !context.services().cluster().inboxes().begin(this)) {
             persist();
         }
         connection = newConnection;
         setClient(newClient);
-        cleanStart = connect.cleanStart();
-        sessionPresent = present;
-        keepAliveSeconds = (char) keepAlive;
-        connectedSeconds = nowSeconds();
+        history.connected(
+                connect.cleanStart(), present, keepAlive, context.env().currentTimeMillis());
     }
 
     /** The connection, which is not the session's any more, or null. */
@@ -743,7 +554,8 @@ public final class Session implements LocalClient {
         }
     }
 
-    private void leave(Residence next) {
+    /** Moves to a final residence; the caller disposes of the content. */
+    void leave(Residence next) {
         finish(next);
         if (earlier != null) {
             earlier.end(Set.of());
@@ -773,8 +585,7 @@ public final class Session implements LocalClient {
         assert loop().isInside();
         connection = null;
         outbound.detach();
-        disconnectedSeconds = nowSeconds();
-        disconnectedReason = why;
+        history.disconnected(why, context.env().currentTimeMillis());
     }
 
     /** The session is over; a connection that it has is closed with a reason. */

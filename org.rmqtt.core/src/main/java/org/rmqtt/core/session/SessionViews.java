@@ -45,10 +45,10 @@ public final class SessionViews {
         this.visitor = visitor;
     }
 
-    /** The view of one session; null if {@link Session#view} is. */
+    /** The view of one session; null if {@link ClientViews#of} is. */
     public static CompletionStage<ClientView> of(Session session) {
         CompletableFuture<ClientView> view = new CompletableFuture<>();
-        session.loop().execute(() -> view.complete(session.view()));
+        session.loop().execute(() -> view.complete(ClientViews.of(session)));
         return view;
     }
 
@@ -58,7 +58,7 @@ public final class SessionViews {
         Queue<ClientView> found = new ConcurrentLinkedQueue<>();
         AtomicInteger places = new AtomicInteger(limit);
         SessionViews views = new SessionViews(sessions, session -> {
-            ClientView view = session.view();
+            ClientView view = ClientViews.of(session);
             if (view != null && wanted.test(view) && places.getAndDecrement() > 0) {
                 found.add(view);
             }

@@ -103,7 +103,7 @@ public final class SessionWills implements WillPublisher {
         if (session.epoch() == will.epoch() && session.isOnline()) {
             session.disconnect("another connection uses the client id");
         }
-        return session.hasDiscardedWill(will.epoch());
+        return session.history().hasDiscardedWill(will.epoch(), session.epoch());
     }
 
     private Message message(Obligation obligation, String topic, ClientInfo client) {

@@ -56,7 +56,7 @@ final class HookScenarios implements AutoCloseable {
         TestHooks.add(node.broker.hooks(), METHOD, plugin);
         node.broker.events().append(plugin);
         node.broker.backlog().use(monitor.guard("MessageStore", plugin));
-        node.broker.retained().use(store, failure -> {
+        node.broker.retained().mirror().use(store, failure -> {
             throw new AssertionError(failure);
         });
     }

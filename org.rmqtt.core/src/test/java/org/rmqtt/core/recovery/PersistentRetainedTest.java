@@ -115,7 +115,7 @@ class PersistentRetainedTest {
         process.retained.accept(message("a", "1"));
 
         Map<String, Message> plugin = new HashMap<>();
-        process.retained.use(storeIn(plugin), failure -> {
+        process.retained.mirror().use(storeIn(plugin), failure -> {
             throw new AssertionError(failure);
         });
         process.kept.setReplaced(true);
@@ -124,7 +124,7 @@ class PersistentRetainedTest {
         assertEquals(0, journal.kept().size());
         assertEquals(2, plugin.size());
 
-        process.retained.use(null, failure -> {});
+        process.retained.mirror().use(null, failure -> {});
         process.kept.setReplaced(false);
         journal.write();
         assertEquals(2, journal.kept().size());
@@ -160,7 +160,7 @@ class PersistentRetainedTest {
                 SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30), new TopicTrees());
         retained.accept(message("a", "new"));
         Map<String, Message> store = new HashMap<>(Map.of("a", message("a", "old"), "b", message("b", "only there")));
-        retained.use(storeIn(store), failure -> {
+        retained.mirror().use(storeIn(store), failure -> {
             throw new AssertionError(failure);
         });
         assertEquals("new", new String(store.get("a").payload()));

@@ -26,9 +26,9 @@ import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainSettings;
 import org.rmqtt.core.retain.RetainedContent;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.retain.RetainedMessages.Copy;
-import org.rmqtt.core.retain.RetainedMessages.Merged;
 import org.rmqtt.core.retain.RetainedMessages.Outcome;
+import org.rmqtt.core.retain.RetainedReplica.Copy;
+import org.rmqtt.core.retain.RetainedReplica.Merged;
 import org.rmqtt.topic.tree.TopicTrees;
 
 /** More retained messages than memory. */
@@ -190,18 +190,19 @@ class RetainedEvictionTest {
     @Test
     void aDamagedRecordIsReportedAndShowsInTheDigest() throws IOException {
         Node node = new Node(journal);
-        node.retained.replicate(1);
+        node.retained.replica().replicate(1);
         node.fill();
-        Copy replica = node.retained.copy(
-                "t/0", RetainedContent.select(node.retained, "t/0", 0).get(0));
-        long digest = node.retained.digest();
+        Copy replica = node.retained
+                .replica()
+                .copy("t/0", RetainedContent.select(node.retained, "t/0", 0).get(0));
+        long digest = node.retained.replica().digest();
         journal.drop(journal.kept().keySet().iterator().next());
 
         assertThat(node.all()).hasSize(TOPICS - 1);
         assertThat(node.alarms()).containsExactly("lost");
-        assertThat(node.retained.digest()).isNotEqualTo(digest);
-        assertThat(node.retained.merge(replica, false)).isEqualTo(Merged.TAKEN);
-        assertThat(node.retained.digest()).isEqualTo(digest);
+        assertThat(node.retained.replica().digest()).isNotEqualTo(digest);
+        assertThat(node.retained.replica().merge(replica, false)).isEqualTo(Merged.TAKEN);
+        assertThat(node.retained.replica().digest()).isEqualTo(digest);
     }
 
     @Test
@@ -226,7 +227,7 @@ class RetainedEvictionTest {
         Queue<Runnable> busyLoop = new ArrayDeque<>();
         List<CompletableFuture<Map<String, Message>>> reads = new ArrayList<>();
         for (int i = 0; i < 600; i++) {
-            reads.add(node.retained.read(List.of(node.retained.slot("t/0")), false, busyLoop::add));
+            reads.add(node.retained.reader().read(List.of(node.retained.slot("t/0")), false, busyLoop::add));
         }
 
         assertThat(busyLoop).hasSizeBetween(1, (4 << 20) / PAYLOAD);
@@ -261,14 +262,14 @@ class RetainedEvictionTest {
     @Test
     void everyRefusalRaisesAnAlarm() throws IOException {
         Node node = new Node(journal);
-        node.retained.replicate(1);
+        node.retained.replica().replicate(1);
         node.retained.configure(new RetainSettings(1, 2 * PAYLOAD, 0));
         node.retained.accept(message("a", "v"));
         node.retained.accept(message("a", "v".repeat(2 * PAYLOAD)));
         assertThat(node.alarms()).containsExactly("payload_size");
 
         node.retained.accept(message("a", "v"));
-        assertThat(node.retained.merge(new Copy("b", message("b", "v"), 1, 2), false))
+        assertThat(node.retained.replica().merge(new Copy("b", message("b", "v"), 1, 2), false))
                 .isEqualTo(Merged.REFUSED);
         assertThat(node.alarms()).containsExactly("payload_size", "count", "replicas");
 

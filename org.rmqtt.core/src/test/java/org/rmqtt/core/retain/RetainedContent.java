@@ -11,14 +11,15 @@ public final class RetainedContent {
     /** The messages that a filter matches. */
     public static List<Message> select(RetainedMessages retained, String filter, long nowMillis) {
         List<Message> found = new ArrayList<>();
-        retained.forEachBlocking(RetainedPage.of(retained, filter, nowMillis, 0, Integer.MAX_VALUE), found::add);
+        retained.reader()
+                .forEachBlocking(RetainedPage.of(retained, filter, nowMillis, 0, Integer.MAX_VALUE), found::add);
         return found;
     }
 
     /** What a full push would send; all messages must be in memory. */
-    public static List<RetainedMessages.Copy> copies(RetainedMessages retained) {
-        return retained.topics().stream()
-                .map(topic -> retained.copy(topic, null))
+    public static List<RetainedReplica.Copy> copies(RetainedMessages retained) {
+        return retained.replica().topics().stream()
+                .map(topic -> retained.replica().copy(topic, null))
                 .toList();
     }
 }

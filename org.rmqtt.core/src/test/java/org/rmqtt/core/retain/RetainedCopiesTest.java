@@ -14,8 +14,8 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.retain.RetainedMessages.Copy;
-import org.rmqtt.core.retain.RetainedMessages.Merged;
+import org.rmqtt.core.retain.RetainedReplica.Copy;
+import org.rmqtt.core.retain.RetainedReplica.Merged;
 import org.rmqtt.topic.tree.TopicTrees;
 
 /** Retained messages of several nodes, exchanged by hand. */
@@ -26,7 +26,7 @@ class RetainedCopiesTest {
         RetainedMessages node = new RetainedMessages(
                 SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30), new TopicTrees());
         node.configure(new RetainSettings(max, 1 << 20, 0));
-        node.replicate(id);
+        node.replica().replicate(id);
         return node;
     }
 
@@ -51,7 +51,7 @@ class RetainedCopiesTest {
 
     private static List<Merged> copy(RetainedMessages from, RetainedMessages to) {
         return RetainedContent.copies(from).stream()
-                .map(copy -> to.merge(copy, false))
+                .map(copy -> to.replica().merge(copy, false))
                 .toList();
     }
 
@@ -72,7 +72,7 @@ class RetainedCopiesTest {
         assertThat(copy(large, small)).containsExactlyInAnyOrder(Merged.KNOWN, Merged.REFUSED);
         assertThat(topics(small)).containsExactly("a");
         assertThat(small.count()).isEqualTo(1);
-        assertThat(small.digest()).isEqualTo(large.digest());
+        assertThat(small.replica().digest()).isEqualTo(large.replica().digest());
         large.accept(message("a", "2"));
         assertThat(copy(large, small)).as("a known topic is replaced").contains(Merged.TAKEN);
         assertThat(small.count()).isEqualTo(1);
@@ -108,7 +108,7 @@ class RetainedCopiesTest {
             node.sweep(System.currentTimeMillis() + 60_000);
         }
         assertThat(topics(large)).containsExactly("a");
-        assertThat(small.digest()).isEqualTo(large.digest());
+        assertThat(small.replica().digest()).isEqualTo(large.replica().digest());
     }
 
     @Test
@@ -119,10 +119,10 @@ class RetainedCopiesTest {
         large.accept(message("b", "1"));
         copy(large, small);
         small.configure(RetainSettings.DEFAULT);
-        assertThat(small.digest()).isNotEqualTo(large.digest());
+        assertThat(small.replica().digest()).isNotEqualTo(large.replica().digest());
         copy(large, small);
         assertThat(topics(small)).containsExactly("a", "b");
-        assertThat(small.digest()).isEqualTo(large.digest());
+        assertThat(small.replica().digest()).isEqualTo(large.replica().digest());
     }
 
     @Test
@@ -136,13 +136,13 @@ class RetainedCopiesTest {
         other.accept(message("removed", ""));
         other.sweep(System.currentTimeMillis() + RetainedMessages.REMEMBERED_MILLIS + 10_000);
         adoptWatermarks(other, away, 1);
-        away.doubtBefore(left);
+        away.replica().doubtBefore(left);
         copy(away, other);
         copy(other, away);
         assertThat(discardDeleted(away, other)).isOne();
         assertThat(topics(away)).containsExactly("kept");
         assertThat(topics(other)).containsExactly("kept");
-        assertThat(away.digest()).isEqualTo(other.digest());
+        assertThat(away.replica().digest()).isEqualTo(other.replica().digest());
     }
 
     @Test
@@ -150,9 +150,12 @@ class RetainedCopiesTest {
         RetainedMessages away = node(1, 0);
         away.accept(message("before", "1"));
         long left = System.currentTimeMillis();
-        away.merge(new Copy("meanwhile", message("meanwhile", "1"), RetainedVersions.timeOf(left + 5000), 1), false);
-        away.doubtBefore(left + 1000);
-        assertThat(away.topics()).containsExactly("meanwhile");
+        away.replica()
+                .merge(
+                        new Copy("meanwhile", message("meanwhile", "1"), RetainedVersions.timeOf(left + 5000), 1),
+                        false);
+        away.replica().doubtBefore(left + 1000);
+        assertThat(away.replica().topics()).containsExactly("meanwhile");
     }
 
     /** A store as a process finds it at its start. */
@@ -181,7 +184,7 @@ class RetainedCopiesTest {
 
     private static RetainedMessages node(long id, Kept store) {
         RetainedMessages node = node(id, 0);
-        node.use(store, failure -> {
+        node.mirror().use(store, failure -> {
             throw new AssertionError(failure);
         });
         return node;
@@ -192,7 +195,7 @@ class RetainedCopiesTest {
         RetainedMessages node = node(1, new Kept(old("old", "1"), message("new", "1")));
         assertThat(topics(node)).containsExactly("new", "old");
         assertThat(RetainedContent.copies(node)).extracting(Copy::topic).containsExactly("new");
-        node.trustStore();
+        node.replica().trustStore();
         assertThat(RetainedContent.copies(node)).extracting(Copy::topic).containsExactlyInAnyOrder("new", "old");
     }
 
@@ -200,12 +203,12 @@ class RetainedCopiesTest {
     void whatOthersHaveRemovedLongAgoDoesNotComeBackOutOfAStore() {
         Kept store = new Kept(old("removed", "1"), old("kept", "1"), old("changed", "1"), message("new", "1"));
         RetainedMessages other = node(2, 0);
-        other.merge(new Copy("kept", old("kept", "1"), RetainedVersions.timeOf(LONG_AGO), 2), false);
+        other.replica().merge(new Copy("kept", old("kept", "1"), RetainedVersions.timeOf(LONG_AGO), 2), false);
         other.accept(message("changed", "2"));
         RetainedMessages back = node(1, store);
         copy(other, back);
         copy(back, other);
-        assertThat(back.digest()).isEqualTo(other.digest());
+        assertThat(back.replica().digest()).isEqualTo(other.replica().digest());
         adoptWatermarks(other, node(1, new Kept(message("new", "1"))), 1);
         assertThat(discardDeleted(back, other)).isEqualTo(1);
         assertThat(topics(back)).containsExactly("changed", "kept", "new").isEqualTo(topics(other));
@@ -217,11 +220,11 @@ class RetainedCopiesTest {
     @Test
     void aStoreThatKnowsMoreThanAnotherNodeHasTheLastWord() {
         RetainedMessages other = node(2, 0);
-        other.merge(new Copy("t", old("t", "older"), RetainedVersions.timeOf(LONG_AGO - 5000), 2), false);
+        other.replica().merge(new Copy("t", old("t", "older"), RetainedVersions.timeOf(LONG_AGO - 5000), 2), false);
         RetainedMessages back = node(1, new Kept(old("t", "newer")));
         copy(other, back);
         copy(back, other);
-        assertThat(back.summary(1).holdsBack()).isFalse();
+        assertThat(back.replica().summary(1).holdsBack()).isFalse();
         assertThat(new String(RetainedContent.select(other, "t", 0).get(0).payload()))
                 .isEqualTo("newer");
     }
@@ -234,20 +237,24 @@ class RetainedCopiesTest {
         copy(first, lagging);
         adoptWatermarks(lagging, first, 1);
         RetainedMessages joining = node(3, new Kept(old("old", "1")));
-        joining.trustStore();
+        joining.replica().trustStore();
         copy(joining, first);
         adoptWatermarks(first, joining, 3);
 
-        first.doubtBefore(LONG_AGO + 1000);
+        first.replica().doubtBefore(LONG_AGO + 1000);
 
         assertThat(discardDeleted(first, lagging)).isZero();
     }
 
     private static void adoptWatermarks(RetainedMessages to, RetainedMessages from, long store) {
-        to.caughtUp(from.summary(store).watermarks(), to.summary(0).generation());
+        to.replica()
+                .caughtUp(
+                        from.replica().summary(store).watermarks(),
+                        to.replica().summary(0).generation());
     }
 
     private static int discardDeleted(RetainedMessages first, RetainedMessages second) {
-        return first.discardDeleted(second.summary(2).watermarks(), watermark -> watermark.getStore() == 1);
+        return first.replica()
+                .discardDeleted(second.replica().summary(2).watermarks(), watermark -> watermark.getStore() == 1);
     }
 }

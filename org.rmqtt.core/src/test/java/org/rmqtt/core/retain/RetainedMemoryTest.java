@@ -14,9 +14,9 @@ import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.retain.RetainedMessages.Copy;
-import org.rmqtt.core.retain.RetainedMessages.Merged;
 import org.rmqtt.core.retain.RetainedMessages.Outcome;
+import org.rmqtt.core.retain.RetainedReplica.Copy;
+import org.rmqtt.core.retain.RetainedReplica.Merged;
 import org.rmqtt.topic.tree.TopicTrees;
 
 /** Retained messages and the memory that they may take. */
@@ -75,17 +75,19 @@ class RetainedMemoryTest {
 
     @Test
     void aCopyOfAnotherNodeIsAskedForAgainWhenThereIsRoom() {
-        retained.replicate(1);
+        retained.replica().replicate(1);
         int kept = fill();
         Copy copy = new Copy("copy", message("copy", PICTURE), RetainedVersions.timeOf(System.currentTimeMillis()), 2);
-        assertThat(retained.merge(copy, false)).isEqualTo(Merged.REFUSED);
+        assertThat(retained.replica().merge(copy, false)).isEqualTo(Merged.REFUSED);
         retained.sweep(0);
-        assertThat(retained.merge(copy, false)).as("there is no room yet").isEqualTo(Merged.KNOWN);
+        assertThat(retained.replica().merge(copy, false))
+                .as("there is no room yet")
+                .isEqualTo(Merged.KNOWN);
         for (int i = 0; i < kept; i++) {
             retained.accept(message("picture/" + i, 0));
         }
         retained.sweep(0);
-        assertThat(retained.merge(copy, false)).isEqualTo(Merged.TAKEN);
+        assertThat(retained.replica().merge(copy, false)).isEqualTo(Merged.TAKEN);
     }
 
     @Test

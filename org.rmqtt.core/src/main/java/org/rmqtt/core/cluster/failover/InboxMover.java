@@ -373,8 +373,11 @@ public final class InboxMover implements StateObserver, Inboxes, SessionMover {
             log.touch();
         }
         // the replicas of a session that has just begun are as empty as it is
-        session.lead(
-                log, on(session.loop()).lead(session.clientId(), place, log, beginsHere ? place.copies() : List.of()));
+        session.replication()
+                .lead(
+                        log,
+                        on(session.loop())
+                                .lead(session.clientId(), place, log, beginsHere ? place.copies() : List.of()));
     }
 
     // ---- what the shared state says
@@ -702,7 +705,8 @@ public final class InboxMover implements StateObserver, Inboxes, SessionMover {
         journal().setReplicated(false);
         loading.clear();
         line.clear();
-        registry.all().forEach(session -> session.loop().execute(session::goOnAlone));
+        registry.all().forEach(session -> session.loop()
+                .execute(() -> session.replication().continueStandalone()));
     }
 
     // ---- what other nodes say

@@ -407,7 +407,8 @@ final class InboxRecovery {
         InboxLog log = InboxLog.uncommitted(
                 records, session.context().delivery().persistence().journal());
         loader.prepare(log);
-        session.restore(log, loader, mover.on(session.loop()).lead(session.clientId(), place, log, List.of(giver)));
+        session.replication()
+                .restore(log, loader, mover.on(session.loop()).lead(session.clientId(), place, log, List.of(giver)));
         end();
     }
 

@@ -19,7 +19,7 @@ record LocalPrimaries(SessionRegistry registry) implements PrimaryInboxes {
 
     /** Another node is the primary: ends the session here, and returns its content as a replica, or null if there is none. */
     static @Nullable Replica surrender(Session session, String why) {
-        return session.surrender(why)
+        return session.replication().surrender(why)
                 ? Objects.requireNonNull(replicasOf(session)).surrender()
                 : null;
     }

@@ -9,6 +9,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedReplica;
 import org.rmqtt.wire.RetainedWatermarksProto;
 
 /** A repair of a node whose release does not understand offers. */
@@ -34,10 +35,10 @@ class RetainedRepairTest {
         TestNode sender = nodes.node(1);
         RetainedMessages source = sender.cluster.parts.retained();
         RetainedMessages target = nodes.node(2).cluster.parts.retained();
-        target.merge(new RetainedMessages.Copy("r/0", message(0), 1, 2), false);
-        source.merge(new RetainedMessages.Copy("r/0", null, 2, 1), false);
+        target.replica().merge(new RetainedReplica.Copy("r/0", message(0), 1, 2), false);
+        source.replica().merge(new RetainedReplica.Copy("r/0", null, 2, 1), false);
         for (int i = 1; i <= TOPICS; i++) {
-            source.merge(new RetainedMessages.Copy("r/" + i, message(i), 2, 1), false);
+            source.replica().merge(new RetainedReplica.Copy("r/" + i, message(i), 2, 1), false);
         }
         CompletableFuture<RetainedRepair> ended = new CompletableFuture<>();
 
@@ -55,6 +56,6 @@ class RetainedRepairTest {
         nodes.hop();
 
         assertThat(target.count()).isEqualTo(TOPICS);
-        assertThat(target.digest()).isEqualTo(source.digest());
+        assertThat(target.replica().digest()).isEqualTo(source.replica().digest());
     }
 }

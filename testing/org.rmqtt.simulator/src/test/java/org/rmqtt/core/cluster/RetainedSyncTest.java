@@ -13,6 +13,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedReplica;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.topic.tree.TopicTrees;
 import org.rmqtt.wire.HeartbeatProto;
@@ -32,10 +33,10 @@ class RetainedSyncTest {
     void join() {
         NodeRef own = new NodeRef(1, 1);
         node.cluster.hub.join(own, List.of(own, new NodeRef(2, 2)));
-        retained.use(new Store(), failure -> {
+        retained.mirror().use(new Store(), failure -> {
             throw new AssertionError(failure);
         });
-        retained.replicate(1);
+        retained.replica().replicate(1);
         sync.joined(false);
     }
 
@@ -81,19 +82,19 @@ class RetainedSyncTest {
         compare(2, NOTHING_RETAINED, true);
         assertThat(sync.isReplicated()).isFalse();
         assertThat(sync.settle()).isTrue();
-        assertThat(retained.topics()).containsExactly("old");
+        assertThat(retained.replica().topics()).containsExactly("old");
         assertThat(sync.isReplicated()).isFalse();
-        compare(2, retained.digest(), true);
+        compare(2, retained.replica().digest(), true);
         assertThat(sync.isReplicated()).isTrue();
     }
 
     @Test
     void aMessageThatTheOtherNodeHasRefusedIsNotReplicated() {
-        retained.trustStore();
+        retained.replica().trustStore();
         sync.onHeartbeat(
                 2,
                 HeartbeatProto.newBuilder()
-                        .setRetainedDigest(retained.digest())
+                        .setRetainedDigest(retained.replica().digest())
                         .setRetainedIncomplete(true)
                         .build());
         assertThat(sync.isReplicated()).isFalse();
@@ -115,7 +116,7 @@ class RetainedSyncTest {
         assertThat(sync.settle()).isTrue();
         compare(2, NOTHING_RETAINED, true);
         sync.settle();
-        assertThat(retained.topics()).hasSize(1);
+        assertThat(retained.replica().topics()).hasSize(1);
     }
 
     @Test
@@ -130,7 +131,7 @@ class RetainedSyncTest {
         assertThat(sync.isWhole()).as("nobody has been heard of").isFalse();
         compare(2, 77, true);
         assertThat(sync.isWhole()).isFalse();
-        compare(2, retained.digest(), true);
+        compare(2, retained.replica().digest(), true);
         assertThat(sync.isWhole()).isTrue();
         assertThat(sync.wasWhole()).isTrue();
         sync.joined(false);
@@ -141,17 +142,17 @@ class RetainedSyncTest {
     void toBeEqualToANodeThatHasJustStartedTooSaysNothingWhileAnotherOneKnowsMore() {
         NodeRef own = new NodeRef(1, 1);
         node.cluster.hub.join(own, List.of(own, new NodeRef(2, 2), new NodeRef(3, 3)));
-        compare(2, retained.digest(), false);
+        compare(2, retained.replica().digest(), false);
         assertThat(sync.isWhole()).as("node 3 has not been heard of").isFalse();
         compare(3, 77, true);
         assertThat(sync.isWhole()).isFalse();
-        compare(3, retained.digest(), true);
+        compare(3, retained.replica().digest(), true);
         assertThat(sync.isWhole()).isTrue();
     }
 
     @Test
     void nodesThatStartTogetherWaitForNobody() {
-        compare(2, retained.digest(), false);
+        compare(2, retained.replica().digest(), false);
         assertThat(sync.isWhole()).isTrue();
     }
 
@@ -160,7 +161,7 @@ class RetainedSyncTest {
         compare(2, 77, true);
         assertThat(sync.isWhole()).isFalse();
         seconds = 9;
-        retained.merge(new RetainedMessages.Copy("late", message("late"), 1L << 20, 2), false);
+        retained.replica().merge(new RetainedReplica.Copy("late", message("late"), 1L << 20, 2), false);
         assertThat(sync.isWhole()).isFalse();
         seconds = 18;
         assertThat(sync.isWhole()).as("one has come meanwhile").isFalse();
@@ -183,7 +184,8 @@ class RetainedSyncTest {
     void theWaitForRetainedMessagesHasAnEnd() {
         compare(2, 77, true);
         for (seconds = 0; seconds <= 120; seconds += 8) {
-            retained.merge(new RetainedMessages.Copy("t" + seconds, message("t" + seconds), 1L << 20, 2), false);
+            retained.replica()
+                    .merge(new RetainedReplica.Copy("t" + seconds, message("t" + seconds), 1L << 20, 2), false);
             assertThat(sync.isWhole()).as("after %d s", seconds).isFalse();
         }
         seconds = 121;

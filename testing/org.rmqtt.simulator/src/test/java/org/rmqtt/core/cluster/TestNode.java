@@ -14,6 +14,7 @@ import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.OpenWills;
+import org.rmqtt.core.session.ConnectionHistory;
 import org.rmqtt.core.session.QueuedPayloads;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.simulator.kernel.Scheduler;
@@ -120,7 +121,7 @@ final class TestNode {
 
     /** The client of a session has disconnected, and no command says so. */
     void clientLeaves(String clientId) {
-        session(clientId).setLeaving(new Session.Leaving(0, false));
+        session(clientId).history().setLeaving(new ConnectionHistory.Leaving(0, false));
     }
 
     /**
