@@ -1,10 +1,14 @@
 package org.rmqtt.config.key;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.SoftReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -45,6 +49,17 @@ interface BundleJar {
         }
     }
 
+    /** The bytes of all entries, by name. */
+    default Map<String, byte[]> readAll() throws IOException {
+        Map<String, byte[]> all = new HashMap<>();
+        try (ZipInputStream jar = new ZipInputStream(new BufferedInputStream(open()))) {
+            for (ZipEntry entry = jar.getNextEntry(); entry != null; entry = jar.getNextEntry()) {
+                all.put(entry.getName(), jar.readAllBytes());
+            }
+        }
+        return all;
+    }
+
     /** One that is a file. */
     record Unpacked(Path file) implements BundleJar {
         @Override
@@ -75,8 +90,27 @@ interface BundleJar {
         }
     }
 
-    /** One that is inside the executable jar, and so can only be read from its beginning. */
-    record Packed(ClassLoader loader, String resource) implements BundleJar {
+    /** One that is inside the executable jar, and so can only be read from its beginning. It caches its entries. */
+    final class Packed implements BundleJar {
+        private final ClassLoader loader;
+        private final String resource;
+        private SoftReference<Map<String, byte[]>> entries = new SoftReference<>(null);
+
+        Packed(ClassLoader loader, String resource) {
+            this.loader = loader;
+            this.resource = resource;
+        }
+
+        @Override
+        public synchronized byte[] read(String entry) throws IOException {
+            Map<String, byte[]> all = entries.get();
+            if (all == null) {
+                all = readAll();
+                entries = new SoftReference<>(all);
+            }
+            return all.get(entry);
+        }
+
         @Override
         public String name() {
             return resource.substring(resource.lastIndexOf('/') + 1);

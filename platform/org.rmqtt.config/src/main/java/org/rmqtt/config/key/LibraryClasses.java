@@ -1,12 +1,8 @@
 package org.rmqtt.config.key;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
 /** Loads a bundle that imports only shared libraries. It reads the whole jar at once, because a library has too many classes to open the jar for each. */
 final class LibraryClasses extends ClassLoader implements Libraries.Library {
@@ -40,11 +36,8 @@ final class LibraryClasses extends ClassLoader implements Libraries.Library {
     synchronized byte[] bytes(String name) throws ClassNotFoundException {
         Map<String, byte[]> all = entries.get();
         if (all == null) {
-            all = new HashMap<>();
-            try (ZipInputStream in = new ZipInputStream(new BufferedInputStream(jar.open()))) {
-                for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                    all.put(entry.getName(), in.readAllBytes());
-                }
+            try {
+                all = jar.readAll();
             } catch (IOException e) {
                 throw new ClassNotFoundException(name + ": " + e.getMessage(), e);
             }
