@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -118,18 +117,6 @@ class HotDeployIT {
             Files.delete(deployed);
             broker.awaitLine(mark, line -> line.contains("Template plug-in stopped"));
             publishUntil(client, "no/way", 0x10);
-        }
-    }
-
-    /** The framework stops the bundle with the highest number first. */
-    @Test
-    void whatTakesInMessagesEndsBeforeWhatKeepsThem() throws Exception {
-        List<String> names = broker.command("lb -s org.rmqtt", "shell", "--data-dir", "data")
-                .lines()
-                .map(line -> line.replaceFirst(".*\\|org\\.rmqtt\\.(\\S+) .*", "$1"))
-                .toList();
-        for (String early : List.of("cluster.raft", "cluster.broadcast", "bridge.mqtt", "http.api")) {
-            assertThat(names).containsSubsequence("core", "session.storage", "session.storage.redis", early);
         }
     }
 

@@ -111,6 +111,18 @@ class ShellIT {
         assertThat(shell("plugins", "pause", "rmqtt-sys-topic").text()).contains("expected plugins start|stop");
     }
 
+    /** The framework stops the bundle with the highest number first. */
+    @Test
+    void bundlesThatAcceptMessagesStopBeforeTheStorage() throws Exception {
+        List<String> names = broker.command("lb -s org.rmqtt", "shell", "--data-dir", "data")
+                .lines()
+                .map(line -> line.replaceFirst(".*\\|org\\.rmqtt\\.(\\S+) .*", "$1"))
+                .toList();
+        for (String early : List.of("cluster.raft", "cluster.broadcast", "bridge.mqtt", "http.api")) {
+            assertThat(names).containsSubsequence("core", "session.storage", "session.storage.redis", early);
+        }
+    }
+
     @Test
     void aBundleIsStoppedStartedAndUpdatedByItsNameOrNumber() throws Exception {
         String name = "org.rmqtt.ban";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Tools;
@@ -69,11 +70,12 @@ class AclFileIT {
         return config;
     }
 
-    private BrokerProcess start() throws IOException {
-        return BrokerProcess.in(directory)
-                .plugin("rmqtt-auth-file", "acl_file = 'acl'")
-                .plugin("rmqtt-http-api", "")
-                .start();
+    private BrokerProcess borrow() throws IOException {
+        return BrokerPool.broker()
+                .plugin(
+                        "rmqtt-auth-file",
+                        "password_file = '%1$s/passwd'\nacl_file = '%1$s/acl'".formatted(directory.resolve("config")))
+                .borrow();
     }
 
     private static Peer connect(int port, String user) throws IOException {
@@ -122,7 +124,7 @@ class AclFileIT {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("mosquitto.log").toFile())
                 .start();
-        try (BrokerProcess broker = start()) {
+        try (BrokerProcess broker = borrow()) {
             until("mosquitto listens", () -> Files.readString(directory.resolve("mosquitto.log"))
                     .contains("running"));
             assertThat(observe(broker.port()))
@@ -138,7 +140,7 @@ class AclFileIT {
     void retainedAndQueuedMessagesAreFilteredByTheLatestValidFile() throws Exception {
         Path file = config().resolve("acl");
         Peer.Setup ada = Peer.of(5, "id-ada").credentials("ada", "pw").resume();
-        try (BrokerProcess broker = start();
+        try (BrokerProcess broker = borrow();
                 Peer admin = connect(broker.port(), "admin")) {
             admin.retain("plant/secret", 1, "retained");
             try (Peer first = ada.connect(broker.port())) {

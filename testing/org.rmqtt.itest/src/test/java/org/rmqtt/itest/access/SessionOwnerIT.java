@@ -10,21 +10,21 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
 /** A client that uses the client id of another user. */
 @Tag("long")
 class SessionOwnerIT {
+    private static final String RULES =
+            "rules = [['deny', {user = 'bob'}, 'subscribe', ['private/#']], ['allow', 'all']]";
+
     @TempDir
     Path directory;
 
     private BrokerProcess.Builder setup() {
-        return BrokerProcess.in(directory)
-                .plugin("rmqtt-p2p-messaging", "")
-                .plugin(
-                        "rmqtt-acl",
-                        "rules = [['deny', {user = 'bob'}, 'subscribe', ['private/#']], ['allow', 'all']]");
+        return BrokerProcess.in(directory).plugin("rmqtt-p2p-messaging", "").plugin("rmqtt-acl", RULES);
     }
 
     private static Peer resume(BrokerProcess broker, String user) throws IOException {
@@ -43,7 +43,10 @@ class SessionOwnerIT {
 
     @Test
     void whoMayNotHaveTheSubscriptionsGetsANewSessionAndSoDoesTheOwner() throws Exception {
-        try (BrokerProcess broker = setup().start()) {
+        try (BrokerProcess broker = BrokerPool.broker()
+                .plugin("rmqtt-p2p-messaging", "")
+                .plugin("rmqtt-acl", RULES)
+                .borrow()) {
             leaveMessagesForAlice(broker, "private/a");
             try (Peer bob = resume(broker, "bob")) {
                 assertThat(bob.sessionPresent()).isFalse();
