@@ -40,6 +40,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void thePromisesHoldAndTheFaultsReachTheRarePaths() {
         List<String> lines = simulate(0, "--runs", "50", "--coverage");
 
@@ -73,6 +74,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void thePromisesHoldForWorkQueues() {
         List<String> lines = simulate(0, "--queues", "--runs", "6", "--coverage");
 
@@ -81,6 +83,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void twoZonesAreLostInTurn() {
         assertThat(last(simulate(0, "--zones", "--runs", "4"))).startsWith("4 runs, 0 failed");
     }

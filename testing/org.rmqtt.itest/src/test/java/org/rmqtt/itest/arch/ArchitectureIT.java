@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.test.support.SourceTree;
 
 /** The shape of the code: no package cycles, imports in one direction, Netty where it belongs, a core that can be simulated. */
+@Tag("long")
 class ArchitectureIT {
     /** The main classes of every module. */
     private static final JavaClasses ALL = importModules();

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,6 +28,7 @@ import org.rmqtt.test.support.SourceTree;
  * Runs bnd's baseline check of all exported packages against each release in {@code cnf/baseline}. bnd's Maven plug-in needs the baseline
  * in a Maven repository, and accepts a breaking change that comes with a new major version.
  */
+@Tag("long")
 class BaselineIT {
     private static final Path BASELINES = SourceTree.root().resolve("cnf/baseline");
     private static final Path LEVEL_4 = BASELINES.resolve("2960e751.jar.gz");

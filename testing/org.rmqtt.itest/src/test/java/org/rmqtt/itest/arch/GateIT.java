@@ -29,6 +29,7 @@ import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.SourceTree;
 
 /** Rules for the tests themselves, so that {@code .ci/run} is repeatable and covers what the docs say it covers. */
+@Tag("long")
 class GateIT {
     private static JavaClasses tests;
 

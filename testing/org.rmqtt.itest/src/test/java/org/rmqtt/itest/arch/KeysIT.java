@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.rmqtt.test.support.SourceTree;
  * A key has one source, the settings interface of its component: the loader checks files by the same rule, and the
  * configuration reference is generated from it.
  */
+@Tag("long")
 class KeysIT {
     private static final String METATYPE = "org.osgi.service.metatype.annotations.";
     private static final String TEMPLATE =
