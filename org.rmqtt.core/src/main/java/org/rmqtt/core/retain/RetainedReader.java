@@ -89,7 +89,7 @@ public final class RetainedReader {
             List<RetainedSlot> batch = batch(slots, next);
             next += batch.size();
             CompletableFuture<Map<String, Message>> read = read(batch, false, Runnable::run);
-            if (!read.isDone() && !env.await(read, READ_TIMEOUT_MILLIS) || read.isCompletedExceptionally()) {
+            if ((!read.isDone() && !env.await(read, READ_TIMEOUT_MILLIS)) || read.isCompletedExceptionally()) {
                 throw unavailable();
             }
             Map<String, Message> found = read.getNow(Map.of());

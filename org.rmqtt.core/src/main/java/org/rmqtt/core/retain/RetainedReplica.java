@@ -348,7 +348,7 @@ public final class RetainedReplica {
         } else {
             mirror.store(message);
         }
-        if (refusal == null) {
+        if (message == null || refusal == null) {
             return Merged.TAKEN;
         }
         incidents.refused(refusal, message);
