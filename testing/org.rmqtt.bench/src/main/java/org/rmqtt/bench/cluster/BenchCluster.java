@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.rmqtt.bench.load.ProcessFolders;
 
@@ -17,12 +18,14 @@ public final class BenchCluster implements RunningCluster {
     static final String UP = "Banner RMQTT";
 
     private final Path folder;
-    private final int loops;
     private final List<BenchNode> nodes = new ArrayList<>();
 
-    private BenchCluster(Path folder, int loops) {
+    /** Creates the directories of the nodes, for a caller that configures and launches them. */
+    public BenchCluster(Path jar, Path folder, int count, List<String> flags) throws IOException {
         this.folder = folder;
-        this.loops = loops;
+        for (int id = 1; id <= count; id++) {
+            nodes.add(new BenchNode(jar, folder.resolve("node" + id), id, flags));
+        }
     }
 
     /** The session loops of a node that shares this machine with the others, as run/cluster has it. */
@@ -73,10 +76,10 @@ public final class BenchCluster implements RunningCluster {
             Map<String, String> plugins,
             Preparation preparation)
             throws IOException, InterruptedException {
-        BenchCluster cluster = new BenchCluster(Files.createTempDirectory("rmqtt-bench"), loops);
+        BenchCluster cluster = inTemporaryDirectory(jar, count, heap);
         try {
-            for (int id = 1; id <= count; id++) {
-                cluster.add(jar, id, heap).configure(plugin, plugins);
+            for (BenchNode node : cluster.nodes) {
+                node.configure(loops, plugin, plugins);
             }
             preparation.prepare(cluster.nodes);
             cluster.keys(keys);
@@ -99,10 +102,10 @@ public final class BenchCluster implements RunningCluster {
 
     /** One node without the plug-in. */
     static BenchCluster alone(Path jar, String heap, int loops) throws IOException, InterruptedException {
-        BenchCluster cluster = new BenchCluster(Files.createTempDirectory("rmqtt-bench"), loops);
+        BenchCluster cluster = inTemporaryDirectory(jar, 1, heap);
         try {
-            BenchNode node = cluster.add(jar, 1, heap);
-            node.configure(null, Map.of());
+            BenchNode node = cluster.nodes.get(0);
+            node.configure(loops, null, Map.of());
             node.launch();
             node.await(UP);
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -112,23 +115,26 @@ public final class BenchCluster implements RunningCluster {
         return cluster;
     }
 
-    private BenchNode add(Path jar, int id, String heap) throws IOException {
-        BenchNode node = new BenchNode(jar, folder.resolve("node" + id), id, List.of("-Xms512m", "-Xmx" + heap), loops);
-        nodes.add(node);
-        return node;
+    private static BenchCluster inTemporaryDirectory(Path jar, int count, String heap) throws IOException {
+        return new BenchCluster(
+                jar, Files.createTempDirectory("rmqtt-bench"), count, List.of("-Xms512m", "-Xmx" + heap));
+    }
+
+    /** The lines of a cluster plug-in's file that list the nodes. */
+    public String addressKeys() {
+        return "node_grpc_addrs = [%s]%nraft_peer_addrs = [%s]%n"
+                .formatted(addresses(node -> node.nodePort), addresses(node -> node.raftPort));
+    }
+
+    private String addresses(ToIntFunction<BenchNode> port) {
+        return nodes.stream()
+                .map(node -> "\"" + node.id + "@" + node.host() + ":" + port.applyAsInt(node) + "\"")
+                .collect(Collectors.joining(", "));
     }
 
     /** Writes the plug-in's file of all nodes. */
     void keys(String keys) throws IOException {
-        String lists = "node_grpc_addrs = [%s]%nraft_peer_addrs = [%s]%ncompression = \"zstd\"%n%s%n"
-                .formatted(
-                        nodes.stream()
-                                .map(node -> "\"" + node.id + "@" + node.host() + ":" + node.nodePort + "\"")
-                                .collect(Collectors.joining(", ")),
-                        nodes.stream()
-                                .map(node -> "\"" + node.id + "@" + node.host() + ":" + node.raftPort + "\"")
-                                .collect(Collectors.joining(", ")),
-                        keys);
+        String lists = addressKeys() + "compression = \"zstd\"%n%s%n".formatted(keys);
         for (BenchNode node : nodes) {
             node.plugin(lists);
         }
@@ -139,7 +145,8 @@ public final class BenchCluster implements RunningCluster {
         node.await(UP);
     }
 
-    List<BenchNode> nodes() {
+    /** The nodes, in the order of their ids. */
+    public List<BenchNode> nodes() {
         return nodes;
     }
 

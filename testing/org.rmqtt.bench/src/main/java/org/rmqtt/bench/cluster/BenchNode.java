@@ -3,6 +3,7 @@ package org.rmqtt.bench.cluster;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,7 +34,6 @@ public final class BenchNode {
     private final Path jar;
     private final Path folder;
     private final List<String> flags;
-    private final int loops;
     private final HttpClient http = HttpClient.newHttpClient();
     /** The name of its cluster plug-in, or null. */
     private String cluster;
@@ -45,18 +45,18 @@ public final class BenchNode {
     private String password;
     private long mark;
 
-    final int id;
-    final int mqttPort = freePort();
-    final int httpPort = freePort();
+    public final int id;
+    public final int mqttPort = freePort();
+    public final int tlsPort = freePort();
+    public final int httpPort = freePort();
     final int nodePort = freePort();
     final int raftPort = freePort();
 
-    BenchNode(Path jar, Path folder, int id, List<String> flags, int loops) throws IOException {
+    BenchNode(Path jar, Path folder, int id, List<String> flags) throws IOException {
         this.jar = jar;
         this.folder = folder;
         this.id = id;
         this.flags = new ArrayList<>(flags);
-        this.loops = loops;
         Files.createDirectories(folder.resolve("config/plugins"));
     }
 
@@ -74,8 +74,13 @@ public final class BenchNode {
         throw new IOException("no free port");
     }
 
+    /** The working directory of the process. It has {@code config}, {@code data} and the log. */
+    public Path directory() {
+        return folder;
+    }
+
     /** Writes the broker's file, and those of further plug-ins. */
-    void configure(String plugin, Map<String, String> others) throws IOException {
+    void configure(int loops, String plugin, Map<String, String> others) throws IOException {
         cluster = plugin;
         for (Map.Entry<String, String> other : others.entrySet()) {
             Files.writeString(folder.resolve("config/plugins/" + other.getKey() + ".toml"), other.getValue());
@@ -122,34 +127,62 @@ public final class BenchNode {
         flags.add("-Djdk.net.hosts.file=" + Files.writeString(folder.resolve("hosts"), hosts));
     }
 
-    /** Loads a shared library into the process. */
-    void preload(Path library) {
-        environment.put("LD_PRELOAD", library.toString());
+    /** Sets an environment variable of the process. */
+    public void setVariable(String name, String value) {
+        environment.put(name, value);
     }
 
-    void launch() throws IOException {
-        mark();
+    /** Starts this broker with {@code config/rmqtt.toml}. */
+    public void launch() throws IOException {
         // by the script, for its flags: beside the jar of a distribution, or above that of a source tree
         Path script = Files.exists(jar.resolveSibling("bin/rmqttd"))
                 ? jar.resolveSibling("bin/rmqttd")
                 : jar.getParent().resolveSibling("rmqttd");
         ProcessBuilder builder = new ProcessBuilder(
-                        script.toString(),
-                        "-f",
-                        "config/rmqtt.toml",
-                        "--id",
-                        Integer.toString(id),
-                        "--data-dir",
-                        "data")
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+                script.toString(), "-f", "config/rmqtt.toml", "--id", Integer.toString(id), "--data-dir", "data");
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("RMQTT_CLASS_ARCHIVE", "");
         builder.environment().putAll(environment);
         builder.environment().merge("RMQTT_JAVA_OPTS", String.join(" ", flags), (given, own) -> own + " " + given);
-        process = builder.start();
+        launch(builder);
+    }
+
+    /** Starts any broker in this node's directory, and appends its output to the log. */
+    public void launch(ProcessBuilder command) throws IOException {
+        mark();
+        process = command.directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
+                .start();
         endWithUs(process);
+    }
+
+    /** Whether the process that was launched last is running. */
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    /** Sends a readiness probe, with the timeout that Kubernetes uses by default. */
+    public boolean isReady() {
+        try (Socket socket = new Socket("127.0.0.1", httpPort)) {
+            socket.setSoTimeout(1000);
+            socket.getOutputStream()
+                    .write("GET /api/v1/health/ready HTTP/1.0\r\nHost: 127.0.0.1\r\n\r\n"
+                            .getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .startsWith("200", "HTTP/1.1 ".length());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the TLS port accepts connections. */
+    public boolean isTlsListening() {
+        try (Socket socket = new Socket("127.0.0.1", tlsPort)) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private Path log() {
@@ -169,6 +202,14 @@ public final class BenchNode {
     String said() throws IOException {
         byte[] all = Files.readAllBytes(log());
         return new String(all, (int) mark, all.length - (int) mark, StandardCharsets.UTF_8);
+    }
+
+    /** Returns the log since the mark, and moves the mark to the end of what it returns. */
+    public String takeLog() throws IOException {
+        byte[] all = Files.readAllBytes(log());
+        int from = (int) mark;
+        mark = all.length;
+        return new String(all, from, all.length - from, StandardCharsets.UTF_8);
     }
 
     /** Waits for something in the log since the mark. */
@@ -247,7 +288,8 @@ public final class BenchNode {
         return text;
     }
 
-    void kill() {
+    /** Kills the process, if there is one, and waits until it has exited. */
+    public void kill() {
         if (process != null) {
             end(process);
         }

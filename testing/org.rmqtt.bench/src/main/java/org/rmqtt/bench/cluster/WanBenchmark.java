@@ -43,7 +43,7 @@ final class WanBenchmark {
                     .map(each -> (each == node ? "127.0.0.1" : DelayProxy.ADDRESS) + " node" + each.id + "\n")
                     .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
             node.useHostsFile("node" + node.id, hosts);
-            node.preload(library);
+            node.setVariable("LD_PRELOAD", library.toString());
             proxy.forward(node.nodePort);
             proxy.forward(node.raftPort);
         }

@@ -24,7 +24,7 @@ final class AuthServer implements AutoCloseable {
     }
 
     String url() {
-        return "http://" + Deployment.HOST + ":" + server.getAddress().getPort() + "/";
+        return "http://" + Testbed.HOST + ":" + server.getAddress().getPort() + "/";
     }
 
     void onUnansweredRequest(Runnable listener) {

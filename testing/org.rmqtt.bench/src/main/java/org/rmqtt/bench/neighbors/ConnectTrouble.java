@@ -24,7 +24,7 @@ final class ConnectTrouble {
         return times(30, i -> {
             String topic = scenario.id(i);
             byte[] connect = i % 2 == 0 ? Packets.connect(topic) : scenario.persistent(i);
-            scenario.fleet.reconnectForever(scenario.deployment.node(i).mqttPort(), 0, device -> device.connect(connect)
+            scenario.fleet.reconnectForever(scenario.testbed.node(i).mqttPort, 0, device -> device.connect(connect)
                     .thenCompose(done -> device.subscribe(1, List.of(topic)))
                     .thenCompose(done -> device.publish(scenario.id(i + 1), false, new byte[64]))
                     .thenCompose(done -> device.unsubscribe(topic))
@@ -42,7 +42,7 @@ final class ConnectTrouble {
         byte[] connect = scenario.persistent(0);
         return times(
                 20,
-                i -> scenario.fleet.reconnectForever(scenario.deployment.node(i).mqttPort(), 0, device -> {
+                i -> scenario.fleet.reconnectForever(scenario.testbed.node(i).mqttPort, 0, device -> {
                     device.onPacket(Packets.CONNACK, scenario::count);
                     device.connect(connect).whenComplete((connected, failure) -> device.abort());
                 }));
@@ -57,14 +57,14 @@ final class ConnectTrouble {
 
     /** Devices that do not trust the certificate: they hang up when the server has answered, and retry. */
     static Runnable tlsHandshakes(Scenario scenario) throws IOException {
-        SSLEngine engine = scenario.deployment.settings.tls().createSSLEngine();
+        SSLEngine engine = scenario.testbed.settings.tls().createSSLEngine();
         engine.setUseClientMode(true);
         ByteBuffer out = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         engine.wrap(ByteBuffer.allocate(0), out);
         byte[] clientHello = Arrays.copyOf(out.array(), out.position());
         return times(
                 400,
-                i -> scenario.fleet.reconnectForever(scenario.deployment.node(0).tlsPort(), 0, device -> {
+                i -> scenario.fleet.reconnectForever(scenario.testbed.node(0).tlsPort, 0, device -> {
                     device.onBytes(bytes -> {
                         scenario.count(bytes.readByte() == TLS_HANDSHAKE_RECORD ? 1 : 0);
                         device.abort();
@@ -85,7 +85,7 @@ final class ConnectTrouble {
     }
 
     static Runnable authTimeouts(Scenario scenario) {
-        scenario.deployment.authServer.onUnansweredRequest(scenario::count);
+        scenario.testbed.authServer.onUnansweredRequest(scenario::count);
         return times(
                 300,
                 i -> retryLogin(

@@ -60,10 +60,10 @@ public final class Neighbors {
             nodeCounts.forEach(count -> topologies.add(new Topology(false, count)));
         }
         if (peers.contains("mosquitto") && nodeCounts.contains(1)) {
-            if (Files.exists(BrokerNode.MOSQUITTO)) {
+            if (Files.exists(BrokerSetup.MOSQUITTO)) {
                 topologies.add(Topology.MOSQUITTO);
             } else {
-                System.out.println("Skipping mosquitto: " + BrokerNode.MOSQUITTO + " not found");
+                System.out.println("Skipping mosquitto: " + BrokerSetup.MOSQUITTO + " not found");
             }
         }
         if (topologies.isEmpty()) {
@@ -74,12 +74,11 @@ public final class Neighbors {
     }
 
     /** Warms the brokers up until the baseline is quiet, and returns that baseline. */
-    private static Measurement warmUp(Deployment deployment) throws IOException, InterruptedException {
+    private static Measurement warmUp(Testbed testbed) throws IOException, InterruptedException {
         for (int round = 1; ; round++) {
-            new Trial(deployment, Troublemaker.WARM_UP)
-                    .run(deployment.settings.warmUpSeconds() * deployment.nodes.size());
-            Measurement baseline = new Trial(deployment, Troublemaker.QUIET).run(deployment.settings.seconds());
-            if (round == Deployment.MAX_WARM_UPS || deployment.topology.isQuiet(baseline.waits())) {
+            new Trial(testbed, Troublemaker.WARM_UP).run(testbed.settings.warmUpSeconds() * testbed.nodes.size());
+            Measurement baseline = new Trial(testbed, Troublemaker.QUIET).run(testbed.settings.seconds());
+            if (round == Testbed.MAX_WARM_UPS || testbed.topology.isQuiet(baseline.waits())) {
                 return baseline;
             }
         }
@@ -91,16 +90,16 @@ public final class Neighbors {
             throws IOException, InterruptedException {
         Measurement quiet = null;
         while (remaining.hasNext()) {
-            try (Deployment deployment = new Deployment(topology, settings)) {
-                deployment.start();
-                Measurement baseline = warmUp(deployment);
+            try (Testbed testbed = new Testbed(topology, settings)) {
+                testbed.start();
+                Measurement baseline = warmUp(testbed);
                 if (quiet == null) {
                     quiet = baseline;
                     System.out.println(report.add(topology, quiet, quiet.waits()));
                 }
                 Measurement measurement;
                 do {
-                    measurement = new Trial(deployment, remaining.next()).run(settings.seconds());
+                    measurement = new Trial(testbed, remaining.next()).run(settings.seconds());
                     System.out.println(report.add(topology, measurement, quiet.waits()));
                 } while (remaining.hasNext() && measurement.leavesBrokersHealthy());
             }

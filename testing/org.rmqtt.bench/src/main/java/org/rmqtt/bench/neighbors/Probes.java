@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
+import org.rmqtt.bench.cluster.BenchNode;
 
 /**
  * The well-behaved clients. They start operations on a fixed schedule, whether or not earlier ones have completed, so a stall is not
@@ -33,11 +34,11 @@ final class Probes implements AutoCloseable {
 
     private record Pair(Device publisher, String topic) {}
 
-    private final Deployment deployment;
+    private final Testbed testbed;
     private final Set<Operation> logins;
     private final Waits waits;
     private final int tickMillis;
-    private final Fleet fleet = new Fleet(Deployment.HOST);
+    private final Fleet fleet = new Fleet(Testbed.HOST);
     private final List<Pair> pairs = new ArrayList<>();
     private final Map<Long, CompletableFuture<Long>> deliveries = new HashMap<>();
     private final Deque<String> offlineSessions = new ArrayDeque<>();
@@ -46,11 +47,11 @@ final class Probes implements AutoCloseable {
     private volatile long longestLagMillis;
     private volatile boolean isStopped;
 
-    Probes(Deployment deployment, Set<Operation> logins, Waits waits) {
-        this.deployment = deployment;
+    Probes(Testbed testbed, Set<Operation> logins, Waits waits) {
+        this.testbed = testbed;
         this.logins = logins;
         this.waits = waits;
-        this.tickMillis = deployment.topology.allowanceMillis() / TICKS_PER_ALLOWANCE;
+        this.tickMillis = testbed.topology.allowanceMillis() / TICKS_PER_ALLOWANCE;
     }
 
     /**
@@ -59,13 +60,13 @@ final class Probes implements AutoCloseable {
      */
     void connect() throws IOException {
         int loops = Runtime.getRuntime().availableProcessors();
-        for (int node = 0; node < deployment.nodes.size(); node++) {
+        for (int node = 0; node < testbed.nodes.size(); node++) {
             List<String> topics = new ArrayList<>();
             for (int i = 0; i < 2 * loops; i++) {
-                topics.add(connectSubscriber(deployment.node(node + 1).mqttPort(), i < loops));
+                topics.add(connectSubscriber(testbed.node(node + 1).mqttPort, i < loops));
             }
             Collections.rotate(topics, -1);
-            int port = deployment.node(node).mqttPort();
+            int port = testbed.node(node).mqttPort;
             for (String topic : topics) {
                 pairs.add(new Pair(fleet.await(() -> fleet.connect(port, Packets.connect(newId()))), topic));
             }
@@ -109,11 +110,11 @@ final class Probes implements AutoCloseable {
         publish(pairs.get(ticks % pairs.size()), ticks / pairs.size() % 4 == 0);
         if (ticks % TICKS_PER_VISIT == 0 && logins.contains(Operation.CONNECT)) {
             int visit = ticks / TICKS_PER_VISIT;
-            visit(deployment.node(visit).mqttPort(), visit / deployment.nodes.size() % 3 == 0);
+            visit(testbed.node(visit).mqttPort, visit / testbed.nodes.size() % 3 == 0);
         }
         if (ticks % (LOGIN_PERIOD_MILLIS / tickMillis) == 0) {
             logins.stream()
-                    .filter(kind -> kind != Operation.CONNECT && deployment.topology.supports(kind))
+                    .filter(kind -> kind != Operation.CONNECT && testbed.topology.supports(kind))
                     .forEach(kind -> waits.time(kind, login(kind)).thenAccept(Device::disconnect));
         }
     }
@@ -145,8 +146,7 @@ final class Probes implements AutoCloseable {
 
     /** A client connects, fetches a retained message and leaves. A persistent one resumes an earlier session, usually from another node. */
     private void visit(int port, boolean isPersistent) {
-        String id =
-                isPersistent && offlineSessions.size() > deployment.nodes.size() ? offlineSessions.remove() : newId();
+        String id = isPersistent && offlineSessions.size() > testbed.nodes.size() ? offlineSessions.remove() : newId();
         waits.time(
                         Operation.CONNECT,
                         fleet.connect(port, isPersistent ? Packets.connectPersistent(id) : Packets.connect(id)))
@@ -171,14 +171,14 @@ final class Probes implements AutoCloseable {
 
     /** Logs in at the troublemaker's node. */
     private CompletableFuture<Device> login(Operation kind) {
-        BrokerNode node = deployment.node(0);
+        BenchNode node = testbed.node(0);
         String id = newId();
         if (kind != Operation.TLS_CONNECT) {
-            String user = kind == Operation.PASSWORD_LOGIN ? deployment.nextUser() : id;
-            return fleet.connect(node.mqttPort(), Packets.login(id, user, Passwords.PASSWORD));
+            String user = kind == Operation.PASSWORD_LOGIN ? testbed.nextUser() : id;
+            return fleet.connect(node.mqttPort, Packets.login(id, user, Passwords.PASSWORD));
         }
-        return fleet.open(node.tlsPort()).thenCompose(device -> {
-            SSLEngine engine = deployment.settings.tls().createSSLEngine();
+        return fleet.open(node.tlsPort).thenCompose(device -> {
+            SSLEngine engine = testbed.settings.tls().createSSLEngine();
             engine.setUseClientMode(true);
             device.channel().pipeline().addFirst(new SslHandler(engine));
             return device.connect(Packets.connect(id));

@@ -7,22 +7,22 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** What a troublemaker works with: the brokers, its connections, and the count of what it got done. */
 final class Scenario {
-    final Deployment deployment;
+    final Testbed testbed;
     final Fleet fleet;
 
     private final String name;
     private final AtomicLong work = new AtomicLong();
     private final List<String> persistentIds = new ArrayList<>();
 
-    Scenario(String name, Deployment deployment, Fleet fleet) {
+    Scenario(String name, Testbed testbed, Fleet fleet) {
         this.name = name;
-        this.deployment = deployment;
+        this.testbed = testbed;
         this.fleet = fleet;
     }
 
     /** The MQTT port of the troublemaker's node. */
     int port() {
-        return deployment.node(0).mqttPort();
+        return testbed.node(0).mqttPort;
     }
 
     /** The id of one of its clients, which names the troublemaker in the broker's log. */
@@ -44,7 +44,7 @@ final class Scenario {
     /** Connects subscribers with clean sessions to a node. */
     List<Device> subscribers(int count, int node, int qos, String filter) throws IOException {
         return fleet.awaitAll(
-                count, i -> fleet.connect(deployment.node(node).mqttPort(), Packets.connect(name + "-subscriber-" + i))
+                count, i -> fleet.connect(testbed.node(node).mqttPort, Packets.connect(name + "-subscriber-" + i))
                         .thenCompose(device -> device.subscribe(qos, List.of(filter))));
     }
 
@@ -70,7 +70,7 @@ final class Scenario {
     }
 
     void discardSessions() throws IOException {
-        try (Fleet cleaner = new Fleet(Deployment.HOST)) {
+        try (Fleet cleaner = new Fleet(Testbed.HOST)) {
             cleaner.awaitAll(persistentIds.size(), i -> cleaner.connect(port(), Packets.connect(persistentIds.get(i))));
         }
     }

@@ -64,7 +64,7 @@ final class SubscribeTrouble {
 
     /** Each filter is compared with all retained topics, and matches none. */
     static Runnable wildcardFilters(Scenario scenario) throws IOException {
-        scenario.deployment.storeRetainedMessages();
+        scenario.testbed.storeRetainedMessages();
         byte[] packets = Packets.series(1_000, id -> Packets.subscribe(id, 1, List.of("site/+/cmd" + id)));
         Device device = scenario.device();
         return () -> {
@@ -74,12 +74,12 @@ final class SubscribeTrouble {
     }
 
     static Runnable wildcardLoop(Scenario scenario) throws IOException {
-        scenario.deployment.storeRetainedMessages();
+        scenario.testbed.storeRetainedMessages();
         return scenario.flood(subscribes(1, "site/+/cmd7"), Packets.SUBACK);
     }
 
     static Runnable replayLoop(Scenario scenario) throws IOException {
-        scenario.deployment.storeRetainedMessages();
+        scenario.testbed.storeRetainedMessages();
         return scenario.flood(subscribes(0, "#"), Packets.PUBLISH);
     }
 

@@ -16,20 +16,20 @@ final class Trial {
     /** The probes continue for this long, while the broker cleans up after the troublemaker. */
     private static final int AFTERMATH_SECONDS = 1;
 
-    private final Deployment deployment;
+    private final Testbed testbed;
     private final Troublemaker troublemaker;
     private long failedReadinessProbes;
     private long work;
 
-    Trial(Deployment deployment, Troublemaker troublemaker) {
-        this.deployment = deployment;
+    Trial(Testbed testbed, Troublemaker troublemaker) {
+        this.testbed = testbed;
         this.troublemaker = troublemaker;
     }
 
     Measurement run(int seconds) throws IOException, InterruptedException {
         Waits waits = new Waits(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         List<String> errors = new ArrayList<>();
-        Probes probes = new Probes(deployment, troublemaker.logins(), waits);
+        Probes probes = new Probes(testbed, troublemaker.logins(), waits);
         try (probes) {
             probes.connect();
             makeTrouble(probes, seconds).discardSessions();
@@ -41,15 +41,15 @@ final class Trial {
         if (failedReadinessProbes > 0) {
             errors.add(failedReadinessProbes + " readiness probes failed");
         }
-        if (deployment.exitedNodes() > 0) {
+        if (testbed.exitedNodes() > 0) {
             errors.add("a broker process exited");
         }
-        return new Measurement(troublemaker, waits, work, errors, deployment.readLogs(), probes.longestLagMillis());
+        return new Measurement(troublemaker, waits, work, errors, testbed.readLogs(), probes.longestLagMillis());
     }
 
     private Scenario makeTrouble(Probes probes, int seconds) throws IOException, InterruptedException {
         try (Fleet fleet = new Fleet(troublemaker.address())) {
-            Scenario scenario = new Scenario(troublemaker.name(), deployment, fleet);
+            Scenario scenario = new Scenario(troublemaker.name(), testbed, fleet);
             Runnable trouble = troublemaker.script().prepare(scenario);
             // Collects the garbage of the set-up now, so that no long pause delays the probes.
             System.gc();
@@ -66,7 +66,7 @@ final class Trial {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (System.nanoTime() - deadline < 0 && condition.getAsBoolean()) {
             Thread.sleep(READINESS_PERIOD_MILLIS);
-            failedReadinessProbes += deployment.unreadyNodes();
+            failedReadinessProbes += testbed.unreadyNodes();
         }
     }
 }

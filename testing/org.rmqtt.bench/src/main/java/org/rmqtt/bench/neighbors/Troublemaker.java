@@ -50,8 +50,7 @@ record Troublemaker(
                 fleet("tls-handshakes", 1, "handshakes", ConnectTrouble::tlsHandshakes, Operation.TLS_CONNECT),
                 fleet("outdated-passwords", 1, "refusals", ConnectTrouble::outdatedPasswords, Operation.PASSWORD_LOGIN),
                 // A successful CONNECT would hide a node that reports itself unready after ten seconds of refusals.
-                new Troublemaker(
-                        "auth-errors", Deployment.HOST, 18, 1, "refusals", Set.of(), ConnectTrouble::authErrors),
+                new Troublemaker("auth-errors", Testbed.HOST, 18, 1, "refusals", Set.of(), ConnectTrouble::authErrors),
                 fleet("auth-timeouts", 1, "requests", ConnectTrouble::authTimeouts, Operation.HTTP_LOGIN),
                 fleet("mass-disconnect", ConnectTrouble.WILLS, "wills", ConnectTrouble::massDisconnect),
                 device("tiny-packets", "PINGRESPs", PublishTrouble::tinyPackets),
@@ -86,7 +85,7 @@ record Troublemaker(
 
     /** One device, which shares its address with the well-behaved clients, as behind NAT. */
     private static Troublemaker device(String name, String unit, Script script) {
-        return new Troublemaker(name, Deployment.HOST, 0, 1, unit, Set.of(Operation.CONNECT), script);
+        return new Troublemaker(name, Testbed.HOST, 0, 1, unit, Set.of(Operation.CONNECT), script);
     }
 
     /** Many devices behind another address. */

@@ -1,21 +1,21 @@
 package org.rmqtt.bench.neighbors;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.rmqtt.bench.cluster.BenchCluster;
 import org.rmqtt.bench.cluster.BenchNode;
 import org.rmqtt.bench.load.ProcessFolders;
 
-/** Running brokers on loopback, which serve one troublemaker after the other. Closing deletes their data, and leaves their logs. */
-final class Deployment implements AutoCloseable {
+/**
+ * What one troublemaker after the other runs against: the brokers, their users, their retained messages and the authentication service.
+ * Closing deletes the brokers' data, and leaves their logs.
+ */
+final class Testbed implements AutoCloseable {
     static final String HOST = "127.0.0.1";
     static final int MAX_WARM_UPS = 4;
 
@@ -24,37 +24,39 @@ final class Deployment implements AutoCloseable {
 
     final Topology topology;
     final NeighborSettings settings;
-    final List<BrokerNode> nodes = new ArrayList<>();
-    final AuthServer authServer = new AuthServer();
+    final List<BenchNode> nodes;
+    final AuthServer authServer;
 
-    private final List<Process> processes = new ArrayList<>();
-    private final Map<BrokerNode, Integer> logOffsets = new HashMap<>();
+    private final Path directory;
+    private final BenchCluster cluster;
     private final AtomicInteger logins = new AtomicInteger();
     private boolean hasRetainedMessages;
 
-    Deployment(Topology topology, NeighborSettings settings) throws IOException {
+    Testbed(Topology topology, NeighborSettings settings) throws IOException {
         this.topology = topology;
         this.settings = settings;
+        directory =
+                Files.createTempDirectory(settings.directory(), topology.label().replace(' ', '-') + "-");
+        cluster = new BenchCluster(
+                settings.home().resolve("run/target/rmqtt.jar"),
+                directory,
+                topology.nodes(),
+                List.of("-Xlog:gc:stdout:time"));
+        nodes = cluster.nodes();
+        authServer = new AuthServer();
     }
 
     void start() throws IOException, InterruptedException {
-        Path directory =
-                Files.createTempDirectory(settings.directory(), topology.label().replace(' ', '-') + "-");
-        for (int id = 1; id <= topology.nodes(); id++) {
-            nodes.add(BrokerNode.create(id, directory));
-        }
-        List<String> passwords = Passwords.lines(topology, plannedLogins());
-        for (BrokerNode node : nodes) {
-            Files.write(node.directory().resolve("passwd"), passwords);
-            Process process = (topology.isMosquitto()
-                            ? node.configureMosquitto(settings)
-                            : node.configureRmqtt(settings, nodes, authServer.url()))
-                    .start();
-            BenchNode.endWithUs(process);
-            processes.add(process);
+        BrokerSetup setup = new BrokerSetup(settings, Passwords.lines(topology, plannedLogins()));
+        for (BenchNode node : nodes) {
+            if (topology.isMosquitto()) {
+                setup.launchMosquitto(node);
+            } else {
+                setup.launchRmqtt(node, cluster, authServer.url());
+            }
         }
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
-        while (unreadyNodes() > 0 || !nodes.stream().allMatch(BrokerNode::isListening)) {
+        while (unreadyNodes() > 0 || !nodes.stream().allMatch(BenchNode::isTlsListening)) {
             if (exitedNodes() > 0 || System.nanoTime() - deadline > 0) {
                 throw new IOException(topology.label() + " failed to start; see the logs in " + directory);
             }
@@ -63,7 +65,7 @@ final class Deployment implements AutoCloseable {
     }
 
     /** The nodes in turn, for any index. */
-    BrokerNode node(int index) {
+    BenchNode node(int index) {
         return nodes.get(index % nodes.size());
     }
 
@@ -85,7 +87,7 @@ final class Deployment implements AutoCloseable {
         try (Fleet fleet = new Fleet(HOST)) {
             int publishers = 20;
             int each = RETAINED_MESSAGES / publishers;
-            fleet.awaitAll(publishers, i -> fleet.connect(node(0).mqttPort(), Packets.connect("filler" + i))
+            fleet.awaitAll(publishers, i -> fleet.connect(node(0).mqttPort, Packets.connect("filler" + i))
                     .thenCompose(device -> {
                         CompletableFuture<Device> stored = new CompletableFuture<>();
                         AtomicInteger acknowledged = new AtomicInteger();
@@ -114,26 +116,23 @@ final class Deployment implements AutoCloseable {
     }
 
     long exitedNodes() {
-        return processes.stream().filter(process -> !process.isAlive()).count();
+        return nodes.stream().filter(node -> !node.isAlive()).count();
     }
 
     /** What the nodes have logged since the last call. */
     String readLogs() throws IOException {
         StringBuilder added = new StringBuilder();
-        for (BrokerNode node : nodes) {
-            String log = Files.readString(node.log(), StandardCharsets.ISO_8859_1);
-            added.append(log, logOffsets.getOrDefault(node, 0), log.length());
-            logOffsets.put(node, log.length());
+        for (BenchNode node : nodes) {
+            added.append(node.takeLog());
         }
         return added.toString();
     }
 
     @Override
     public void close() throws IOException {
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
+        nodes.forEach(BenchNode::kill);
         authServer.close();
-        for (BrokerNode node : nodes) {
+        for (BenchNode node : nodes) {
             Path data = node.directory().resolve("data");
             if (Files.exists(data)) {
                 ProcessFolders.delete(data);
