@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
+import org.rmqtt.bench.load.Packets;
 
 /** One MQTT connection. It acknowledges what it receives, and allocates nothing per packet. Confined to its fleet's loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // An I/O error closes the channel, which fails its requests.

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import org.rmqtt.bench.cluster.BenchNode;
+import org.rmqtt.bench.load.Packets;
 
 /**
  * The well-behaved clients. They start operations on a fixed schedule, whether or not earlier ones have completed, so a stall is not

@@ -1,4 +1,4 @@
-package org.rmqtt.bench.neighbors;
+package org.rmqtt.bench.load;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -10,20 +10,20 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** Encodes MQTT 3.1.1 packets into arrays, so that a flood can be encoded once and sent many times. */
-final class Packets {
-    static final int CONNACK = 2;
-    static final int PUBLISH = 3;
-    static final int PUBACK = 4;
-    static final int SUBACK = 9;
-    static final int UNSUBACK = 11;
-    static final int PINGRESP = 13;
+public final class Packets {
+    public static final int CONNACK = 2;
+    public static final int PUBLISH = 3;
+    public static final int PUBACK = 4;
+    public static final int SUBACK = 9;
+    public static final int UNSUBACK = 11;
+    public static final int PINGRESP = 13;
 
     // The flags of PUBLISH.
-    static final int QOS_0 = 0;
-    static final int RETAIN = 1;
-    static final int QOS_1 = 2;
+    public static final int QOS_0 = 0;
+    public static final int RETAIN = 1;
+    public static final int QOS_1 = 2;
 
-    static final int MAX_PACKET_ID = 65_535;
+    public static final int MAX_PACKET_ID = 65_535;
 
     private static final int CLEAN_SESSION = 0x02;
     private static final int WILL_WITH_QOS_1 = 0x0C;
@@ -31,19 +31,19 @@ final class Packets {
 
     private Packets() {}
 
-    static byte[] connect(String clientId) {
+    public static byte[] connect(String clientId) {
         return connectWith(CLEAN_SESSION, clientId);
     }
 
-    static byte[] connectPersistent(String clientId) {
+    public static byte[] connectPersistent(String clientId) {
         return connectWith(0, clientId);
     }
 
-    static byte[] connectWithWill(String clientId, String topic) {
+    public static byte[] connectWithWill(String clientId, String topic) {
         return connectWith(CLEAN_SESSION | WILL_WITH_QOS_1, clientId, topic, "offline");
     }
 
-    static byte[] login(String clientId, String user, String password) {
+    public static byte[] login(String clientId, String user, String password) {
         return connectWith(CLEAN_SESSION | USER_AND_PASSWORD, clientId, user, password);
     }
 
@@ -56,17 +56,17 @@ final class Packets {
         return packet(0x10, body);
     }
 
-    static byte[] subscribe(int packetId, int qos, List<String> filters) {
+    public static byte[] subscribe(int packetId, int qos, List<String> filters) {
         ByteBuf body = Unpooled.buffer().writeShort(packetId);
         filters.forEach(filter -> string(body, filter).writeByte(qos));
         return packet(0x82, body);
     }
 
-    static byte[] unsubscribe(int packetId, String filter) {
+    public static byte[] unsubscribe(int packetId, String filter) {
         return packet(0xA2, string(Unpooled.buffer().writeShort(packetId), filter));
     }
 
-    static byte[] publish(int packetId, int flags, String topic, byte[] payload) {
+    public static byte[] publish(int packetId, int flags, String topic, byte[] payload) {
         ByteBuf body = string(Unpooled.buffer(), topic);
         if ((flags & QOS_1) != 0) {
             body.writeShort(packetId);
@@ -74,16 +74,16 @@ final class Packets {
         return packet(0x30 | flags, body.writeBytes(payload));
     }
 
-    static byte[] ping() {
+    public static byte[] ping() {
         return new byte[] {(byte) 0xC0, 0};
     }
 
-    static byte[] disconnect() {
+    public static byte[] disconnect() {
         return new byte[] {(byte) 0xE0, 0};
     }
 
     /** Concatenates the packets with the identifiers 1 to {@code count}. */
-    static byte[] series(int count, IntFunction<byte[]> packet) {
+    public static byte[] series(int count, IntFunction<byte[]> packet) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         IntStream.rangeClosed(1, count).mapToObj(packet).forEach(out::writeBytes);
         return out.toByteArray();
