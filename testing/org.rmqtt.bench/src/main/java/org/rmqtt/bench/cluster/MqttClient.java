@@ -1,7 +1,6 @@
 package org.rmqtt.bench.cluster;
 
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,12 +8,12 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.rmqtt.bench.load.Packets;
 
 /** A blocking MQTT 3.1.1 client, as much of one as the figures need. One thread reads, one writes. */
 final class MqttClient implements AutoCloseable {
-    static final int PUBLISH = 3;
-    static final int PUBACK = 4;
-    static final int SUBACK = 9;
+    static final int PUBLISH = Packets.PUBLISH;
+    static final int PUBACK = Packets.PUBACK;
     private static final int TIMEOUT_MILLIS = 60_000;
 
     /** A packet as it came: its type and all after the fixed header. */
@@ -69,18 +68,13 @@ final class MqttClient implements AutoCloseable {
     }
 
     void sendConnect(String clientId, boolean isClean) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        DataOutputStream data = new DataOutputStream(body);
-        data.writeUTF("MQTT");
-        data.write(new byte[] {4, (byte) (isClean ? 2 : 0), 0, 0});
-        data.writeUTF(clientId);
-        send(0x10, body.toByteArray());
+        send(isClean ? Packets.connect(clientId) : Packets.connectPersistent(clientId));
     }
 
     /** Whether a session was there. */
     boolean readConnAck() throws IOException {
         Packet answer = read();
-        if (answer.type() != 2 || answer.body()[1] != 0) {
+        if (answer.type() != Packets.CONNACK || answer.body()[1] != 0) {
             throw new IOException("CONNECT was refused");
         }
         return answer.body()[0] == 1;
@@ -88,14 +82,7 @@ final class MqttClient implements AutoCloseable {
 
     /** Sends SUBSCRIBE with QoS 1. */
     void sendSubscribe(List<String> filters) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        DataOutputStream data = new DataOutputStream(body);
-        data.writeShort(nextId());
-        for (String filter : filters) {
-            data.writeUTF(filter);
-            data.write(1);
-        }
-        send(0x82, body.toByteArray());
+        send(Packets.subscribe(nextId(), 1, filters));
     }
 
     /** SUBSCRIBE and its SUBACK. */
@@ -105,7 +92,7 @@ final class MqttClient implements AutoCloseable {
     }
 
     void readSubAck() throws IOException {
-        Packet answer = await(SUBACK);
+        Packet answer = await(Packets.SUBACK);
         for (int i = 2; i < answer.body().length; i++) {
             if (answer.body()[i] < 0) {
                 throw new IOException("SUBSCRIBE was refused");
@@ -120,22 +107,12 @@ final class MqttClient implements AutoCloseable {
 
     /** Sends PUBLISH with QoS 1. */
     void publish(String topic, byte[] text) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        DataOutputStream data = new DataOutputStream(body);
-        data.writeUTF(topic);
-        data.writeShort(nextId());
-        data.write(text);
-        send(0x32, body.toByteArray());
+        send(Packets.publish(nextId(), Packets.QOS_1, topic, text));
     }
 
     /** Sends PUBLISH with QoS 1 and RETAIN. */
     void retain(String topic, byte[] payload) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        DataOutputStream data = new DataOutputStream(body);
-        data.writeUTF(topic);
-        data.writeShort(nextId());
-        data.write(payload);
-        send(0x33, body.toByteArray());
+        send(Packets.publish(nextId(), Packets.QOS_1 | Packets.RETAIN, topic, payload));
     }
 
     /** Reads until a packet of a type comes; acknowledges what is published meanwhile. */
@@ -143,8 +120,7 @@ final class MqttClient implements AutoCloseable {
         while (true) {
             Packet packet = read();
             if (packet.type() == PUBLISH && (packet.flags() & 6) == 2) {
-                int id = packet.number(2 + packet.number(0));
-                send(0x40, new byte[] {(byte) (id >> 8), (byte) id});
+                send(Packets.pubAck(packet.number(2 + packet.number(0))));
             }
             if (packet.type() == type) {
                 return packet;
@@ -153,7 +129,7 @@ final class MqttClient implements AutoCloseable {
     }
 
     private int nextId() {
-        lastId = lastId == 65_535 ? 1 : lastId + 1;
+        lastId = lastId == Packets.MAX_PACKET_ID ? 1 : lastId + 1;
         return lastId;
     }
 
@@ -172,17 +148,9 @@ final class MqttClient implements AutoCloseable {
         return new Packet(first >> 4, first & 15, body);
     }
 
-    private void send(int first, byte[] body) throws IOException {
-        ByteArrayOutputStream all = new ByteArrayOutputStream(body.length + 5);
-        all.write(first);
-        int length = body.length;
-        do {
-            all.write(length > 0x7F ? length & 0x7F | 0x80 : length);
-            length >>>= 7;
-        } while (length > 0);
-        all.write(body);
+    private void send(byte[] packet) throws IOException {
         synchronized (out) {
-            out.write(all.toByteArray());
+            out.write(packet);
         }
     }
 

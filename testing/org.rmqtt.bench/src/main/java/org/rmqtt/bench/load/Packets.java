@@ -1,15 +1,15 @@
 package org.rmqtt.bench.load;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Encodes MQTT 3.1.1 packets into arrays, so that a flood can be encoded once and sent many times. */
+/**
+ * Encodes MQTT 3.1.1 packets into arrays, so that a flood can be encoded once and sent many times. It uses no Netty buffers, whose
+ * initialization would print debug messages among the results.
+ */
 public final class Packets {
     public static final int CONNACK = 2;
     public static final int PUBLISH = 3;
@@ -25,6 +25,8 @@ public final class Packets {
 
     public static final int MAX_PACKET_ID = 65_535;
 
+    private static final int PROTOCOL_LEVEL = 4;
+    private static final int NO_KEEP_ALIVE = 0;
     private static final int CLEAN_SESSION = 0x02;
     private static final int WILL_WITH_QOS_1 = 0x0C;
     private static final int USER_AND_PASSWORD = 0xC0;
@@ -48,30 +50,46 @@ public final class Packets {
     }
 
     private static byte[] connectWith(int flags, String... fields) {
-        ByteBuf body =
-                string(Unpooled.buffer(), "MQTT").writeByte(4).writeByte(flags).writeShort(0);
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        writeString(body, "MQTT");
+        body.write(PROTOCOL_LEVEL);
+        body.write(flags);
+        writeShort(body, NO_KEEP_ALIVE);
         for (String field : fields) {
-            string(body, field);
+            writeString(body, field);
         }
         return packet(0x10, body);
     }
 
     public static byte[] subscribe(int packetId, int qos, List<String> filters) {
-        ByteBuf body = Unpooled.buffer().writeShort(packetId);
-        filters.forEach(filter -> string(body, filter).writeByte(qos));
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        writeShort(body, packetId);
+        for (String filter : filters) {
+            writeString(body, filter);
+            body.write(qos);
+        }
         return packet(0x82, body);
     }
 
     public static byte[] unsubscribe(int packetId, String filter) {
-        return packet(0xA2, string(Unpooled.buffer().writeShort(packetId), filter));
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        writeShort(body, packetId);
+        writeString(body, filter);
+        return packet(0xA2, body);
     }
 
     public static byte[] publish(int packetId, int flags, String topic, byte[] payload) {
-        ByteBuf body = string(Unpooled.buffer(), topic);
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        writeString(body, topic);
         if ((flags & QOS_1) != 0) {
-            body.writeShort(packetId);
+            writeShort(body, packetId);
         }
-        return packet(0x30 | flags, body.writeBytes(payload));
+        body.writeBytes(payload);
+        return packet(0x30 | flags, body);
+    }
+
+    public static byte[] pubAck(int packetId) {
+        return new byte[] {0x40, 2, (byte) (packetId >> 8), (byte) packetId};
     }
 
     public static byte[] ping() {
@@ -89,17 +107,26 @@ public final class Packets {
         return out.toByteArray();
     }
 
-    private static ByteBuf string(ByteBuf out, String value) {
-        byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-        return out.writeShort(bytes.length).writeBytes(bytes);
+    private static void writeShort(ByteArrayOutputStream out, int value) {
+        out.write(value >> 8);
+        out.write(value);
     }
 
-    private static byte[] packet(int header, ByteBuf body) {
-        int length = body.readableBytes();
-        ByteBuf out = Unpooled.buffer(length + 5).writeByte(header);
+    private static void writeString(ByteArrayOutputStream out, String value) {
+        byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+        writeShort(out, bytes.length);
+        out.writeBytes(bytes);
+    }
+
+    private static byte[] packet(int header, ByteArrayOutputStream body) {
+        int length = body.size();
+        ByteArrayOutputStream out = new ByteArrayOutputStream(length + 5);
+        out.write(header);
         for (; length > 0x7F; length >>>= 7) {
-            out.writeByte(length | 0x80);
+            out.write(length | 0x80);
         }
-        return ByteBufUtil.getBytes(out.writeByte(length).writeBytes(body));
+        out.write(length);
+        out.writeBytes(body.toByteArray());
+        return out.toByteArray();
     }
 }
