@@ -11,6 +11,7 @@ import org.rmqtt.bench.load.ProcessFolders;
 
 /** The time to CONNACK and SUBACK of a new persistent client, with distant nodes and slow disks. */
 final class WanBenchmark {
+    private static final String PROXY_ADDRESS = "127.0.0.2";
     private static final int WARM_UP_CLIENTS = 20;
     private static final int CLIENTS = 50;
 
@@ -25,7 +26,7 @@ final class WanBenchmark {
 
     void run(Path jar, int loops, String keys) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("rmqtt-bench");
-        try (DelayProxy proxy = new DelayProxy(roundTrip)) {
+        try (LinkProxy proxy = new LinkProxy(roundTrip)) {
             Path library = SlowFsync.compile(directory, fsync);
             try (BenchCluster cluster = BenchCluster.start(jar, loops, keys, nodes -> prepare(nodes, proxy, library))) {
                 measure("leader", cluster.leader().mqttPort);
@@ -37,15 +38,15 @@ final class WanBenchmark {
     }
 
     /** Each node resolves its own name to the address that it binds, and the other names to the proxy. */
-    private static void prepare(List<BenchNode> nodes, DelayProxy proxy, Path library) throws IOException {
+    private static void prepare(List<BenchNode> nodes, LinkProxy proxy, Path library) throws IOException {
         for (BenchNode node : nodes) {
             String hosts = nodes.stream()
-                    .map(each -> (each == node ? "127.0.0.1" : DelayProxy.ADDRESS) + " node" + each.id + "\n")
+                    .map(each -> (each == node ? "127.0.0.1" : PROXY_ADDRESS) + " node" + each.id + "\n")
                     .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
             node.useHostsFile("node" + node.id, hosts);
             node.setVariable("LD_PRELOAD", library.toString());
-            proxy.forward(node.nodePort);
-            proxy.forward(node.raftPort);
+            proxy.forward(PROXY_ADDRESS, node.nodePort);
+            proxy.forward(PROXY_ADDRESS, node.raftPort);
         }
     }
 

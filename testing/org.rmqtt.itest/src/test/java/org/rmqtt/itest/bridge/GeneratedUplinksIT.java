@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.bench.cluster.DelayProxy;
+import org.rmqtt.bench.cluster.LinkProxy;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
@@ -114,7 +114,7 @@ class GeneratedUplinksIT {
 
     private final class Run {
         final String name;
-        final DelayProxy proxy;
+        final LinkProxy proxy;
         final CompletableFuture<Void> done = new CompletableFuture<>();
         private final UplinkCase link;
         private final String scheme;
@@ -126,7 +126,7 @@ class GeneratedUplinksIT {
             this.link = link;
             this.name = name;
             scheme = SCHEMES.get(Math.floorMod(link.seed(), SCHEMES.size()));
-            proxy = new DelayProxy(Duration.ofMillis(link.roundTripMillis()), link.kbit() * 125L);
+            proxy = new LinkProxy(Duration.ofMillis(link.roundTripMillis()), link.kbit() * 125L);
         }
 
         String settings() {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rmqtt.bench.cluster.DelayProxy;
+import org.rmqtt.bench.cluster.LinkProxy;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Tools;
 
@@ -31,7 +31,7 @@ class SlowServersIT {
     private static final String TIMEOUT = "; timeout = '4s'";
     private static Bridged broker;
 
-    private final DelayProxy proxy = new DelayProxy(Duration.ofMillis(100), BYTES_PER_SECOND);
+    private final LinkProxy proxy = new LinkProxy(Duration.ofMillis(100), BYTES_PER_SECOND);
 
     @TempDir
     Path directory;
@@ -62,7 +62,7 @@ class SlowServersIT {
     }
 
     private void noticesADeadLink(String plugin, String name) throws Exception {
-        proxy.blackHole();
+        proxy.mode(LinkProxy.Mode.SILENT, 0);
         try (Probe probe = new Probe("p", broker.port())) {
             probe.publish(name, "small");
         }

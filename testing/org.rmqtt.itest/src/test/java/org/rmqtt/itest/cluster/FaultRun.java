@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
+import org.rmqtt.bench.cluster.LinkProxy.Mode;
 import org.rmqtt.itest.cluster.FaultSchedule.Step;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.LinkProxy.Mode;
 import org.rmqtt.test.support.Await;
 import org.rmqtt.test.support.history.ClientHistory;
 import org.rmqtt.test.support.history.ClientHistory.Persistence;
@@ -306,21 +306,21 @@ final class FaultRun implements AutoCloseable {
                 switch (step.kind()) {
                     case CUT, CUT_ONE_WAY -> Mode.CUT;
                     case SILENCE -> Mode.SILENT;
-                    case SLOW -> Mode.SLOW;
                     default -> Mode.OPEN;
                 };
+        long delayMillis = step.kind() == FaultSchedule.Kind.SLOW ? SLOW_MILLIS : 0;
         int node = step.node();
         int place = node * (size + 1) + step.other();
         Set<Integer> touched = new HashSet<>(Set.of(node));
         if (step.other() == 0) {
             IntStream.rangeClosed(1, size).forEach(touched::add);
-            nodes.links().around(node, mode, SLOW_MILLIS);
+            nodes.links().around(node, mode, delayMillis);
         } else if (step.kind() == FaultSchedule.Kind.CUT_ONE_WAY) {
-            nodes.links().oneWay(node, step.other(), mode, SLOW_MILLIS);
+            nodes.links().oneWay(node, step.other(), mode, delayMillis);
         } else {
-            nodes.links().between(node, step.other(), mode, SLOW_MILLIS);
+            nodes.links().between(node, step.other(), mode, delayMillis);
         }
-        if (mode == Mode.OPEN) {
+        if (mode == Mode.OPEN && delayMillis == 0) {
             touched.add(Math.max(step.other(), 1));
             touched.forEach(each -> faults.impaired(each, since[place], now()));
             healthy.add(node);

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.bench.cluster.LinkProxy.Mode;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.LinkProxy.Mode;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The way of messages between two nodes is cut for a shorter time than makes a node down. */

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import org.rmqtt.bench.cluster.DelayProxy;
+import org.rmqtt.bench.cluster.LinkProxy;
 import org.rmqtt.bench.load.Tunnel;
 import org.rmqtt.itest.compare.Workload.Link;
 import org.rmqtt.itest.compare.Workload.Transport;
@@ -23,7 +23,7 @@ final class Broker implements AutoCloseable {
     final String name;
     private final Installation installation;
     private final Server server;
-    private final Map<Link, DelayProxy> proxies = new EnumMap<>(Link.class);
+    private final Map<Link, LinkProxy> proxies = new EnumMap<>(Link.class);
     private final List<Tunnel> tunnels = new ArrayList<>();
     private final Map<Route, Integer> ports = new HashMap<>();
     private final SSLSocketFactory tls;
@@ -53,7 +53,7 @@ final class Broker implements AutoCloseable {
     private int open(Route route) {
         int port = installation.port(route.transport());
         if (route.link() != Link.FAST) {
-            port = proxies.computeIfAbsent(route.link(), link -> new DelayProxy(link.roundTrip, link.bytesPerSecond))
+            port = proxies.computeIfAbsent(route.link(), link -> new LinkProxy(link.roundTrip, link.bytesPerSecond))
                     .open(port);
         }
         if (route.transport() != Transport.WEBSOCKET) {
@@ -75,7 +75,7 @@ final class Broker implements AutoCloseable {
     @Override
     public synchronized void close() {
         server.close();
-        proxies.values().forEach(DelayProxy::close);
+        proxies.values().forEach(LinkProxy::close);
         // each takes a second
         tunnels.forEach(tunnel -> new Thread(tunnel::close, "tunnel-close").start());
     }

@@ -12,6 +12,8 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -25,12 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Forwards connections to ports of 127.0.0.1, and delays each direction by half a round trip. Without a bandwidth limit, the windows of
- * the peers bound its buffers.
+ * Forwards connections to ports of 127.0.0.1, over a link with a delay, a bandwidth limit and faults. Without a bandwidth limit, the windows
+ * of the peers bound its buffers.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // An I/O error closes both channels, and the nodes reconnect.
-public final class DelayProxy implements AutoCloseable {
-    static final String ADDRESS = "127.0.0.2";
+public final class LinkProxy implements AutoCloseable {
 
     /** A narrow link stops reading while this much waits to be sent. */
     private static final int BUFFER_BYTES = 64 << 10;
@@ -45,25 +46,39 @@ public final class DelayProxy implements AutoCloseable {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
     }
 
+    /** The state of the link. */
+    public enum Mode {
+        /** Bytes pass. */
+        OPEN,
+        /** Connections are reset, new ones too. */
+        CUT,
+        /** Nothing is read, and nobody is told. */
+        SILENT
+    }
+
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final long delayNanos;
+    private final ChannelGroup channels = new DefaultChannelGroup(loop.next());
     private final long nanosPerByte;
     private final AtomicLong uploaded = new AtomicLong();
-    private volatile boolean isDead;
 
-    DelayProxy(Duration roundTrip) {
+    // confined to the loop
+    private Mode mode = Mode.OPEN;
+    private long delayNanos;
+
+    /** A link without a bandwidth limit. */
+    public LinkProxy(Duration roundTrip) {
         this(roundTrip, Long.MAX_VALUE);
     }
 
     /** The bandwidth applies to each direction of each connection. */
-    public DelayProxy(Duration roundTrip, long bytesPerSecond) {
+    public LinkProxy(Duration roundTrip, long bytesPerSecond) {
         nanosPerByte = TimeUnit.SECONDS.toNanos(1) / bytesPerSecond;
         delayNanos = roundTrip.toNanos() / 2;
     }
 
-    /** Listens on the same port of {@link #ADDRESS}. */
-    void forward(int port) {
-        bootstrap(port).bind(ADDRESS, port).syncUninterruptibly();
+    /** Listens on the same port of another loopback address. */
+    public void forward(String address, int port) {
+        bootstrap(port).bind(address, port).syncUninterruptibly();
     }
 
     /** Listens on a free port of 127.0.0.1, and returns it. */
@@ -73,9 +88,26 @@ public final class DelayProxy implements AutoCloseable {
         return ((InetSocketAddress) server.localAddress()).getPort();
     }
 
-    /** Discards all bytes from now on, without closing a connection. */
-    public void blackHole() {
-        isDead = true;
+    /** Changes the state and the delay of each direction. The end of a silence resets the connections that it has affected. */
+    public void mode(Mode wanted, long delayMillis) {
+        loop.submit(() -> {
+                    if (wanted == Mode.CUT || mode == Mode.SILENT) {
+                        channels.forEach(LinkProxy::reset);
+                    }
+                    mode = wanted;
+                    delayNanos = TimeUnit.MILLISECONDS.toNanos(delayMillis);
+                    if (wanted == Mode.SILENT) {
+                        channels.forEach(channel -> channel.config().setAutoRead(false));
+                    }
+                })
+                .syncUninterruptibly();
+    }
+
+    private static void reset(Channel channel) {
+        if (channel.isOpen()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, 0);
+            channel.close();
+        }
     }
 
     /** The bytes that have crossed the link from clients while these were connected. */
@@ -93,7 +125,12 @@ public final class DelayProxy implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel accepted) {
-                        connect(accepted, port);
+                        channels.add(accepted);
+                        if (mode == Mode.CUT) {
+                            reset(accepted);
+                        } else if (mode == Mode.OPEN) {
+                            connect(accepted, port);
+                        }
                     }
                 });
     }
@@ -104,10 +141,11 @@ public final class DelayProxy implements AutoCloseable {
                 .channel(NioSocketChannel.class)
                 .handler(new Relay(accepted))
                 .connect("127.0.0.1", port);
+        channels.add(connecting.channel());
         connecting.addListener(done -> {
             if (done.isSuccess()) {
                 accepted.pipeline().addLast(new Relay(connecting.channel()));
-                accepted.config().setAutoRead(true);
+                accepted.config().setAutoRead(mode == Mode.OPEN);
             } else {
                 accepted.close();
             }
@@ -133,10 +171,6 @@ public final class DelayProxy implements AutoCloseable {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            if (isDead) {
-                ((ByteBuf) bytes).release();
-                return;
-            }
             int size = ((ByteBuf) bytes).readableBytes();
             count(context, size);
             later(size, () -> {
@@ -150,9 +184,8 @@ public final class DelayProxy implements AutoCloseable {
 
         private void count(ChannelHandlerContext context, int bytes) {
             bytesInTransit += bytes;
-            context.channel()
-                    .config()
-                    .setAutoRead(nanosPerByte == 0 || bytesInTransit < BUFFER_BYTES + delayNanos / nanosPerByte);
+            boolean hasRoom = nanosPerByte == 0 || bytesInTransit < BUFFER_BYTES + delayNanos / nanosPerByte;
+            context.channel().config().setAutoRead(mode == Mode.OPEN && hasRoom);
         }
 
         @Override
