@@ -58,6 +58,16 @@
         </configuration>
       </plugin>
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
+      <plugin>
+        <!-- a journal in memory, for the tests of the simulator -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration><includes><include>**/MemoryJournal.class</include></includes></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
     </plugins>
   </build>

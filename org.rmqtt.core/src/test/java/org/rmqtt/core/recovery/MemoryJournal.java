@@ -26,6 +26,7 @@ public final class MemoryJournal implements ResumableJournal {
     private boolean cleared;
     private boolean room = true;
     private boolean hasBacklog;
+    private boolean isLost;
     private long last;
     private long persisted;
     private int held;
@@ -56,7 +57,20 @@ public final class MemoryJournal implements ResumableJournal {
 
     @Override
     public void recover(Visitor visitor) {
+        synchronized (this) {
+            if (isLost) {
+                isLost = false;
+                clear();
+                writeUntold();
+                persisted = 0;
+            }
+        }
         kept().forEach(visitor::visit);
+    }
+
+    /** Its server restarts without its data. It neither writes nor reads until the next recovery, which finds nothing. */
+    public synchronized void restartEmpty() {
+        isLost = true;
     }
 
     @Override
@@ -119,7 +133,7 @@ public final class MemoryJournal implements ResumableJournal {
 
     @Override
     public synchronized boolean hasRoom() {
-        return room && !hasBacklog;
+        return room && !hasBacklog && !isLost;
     }
 
     @Override
@@ -143,7 +157,7 @@ public final class MemoryJournal implements ResumableJournal {
     public void write() {
         List<Runnable> told;
         synchronized (this) {
-            if (!room || held > 0) {
+            if (!room || isLost || held > 0) {
                 return;
             }
             writeUntold();

@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.core.session.QueuedPayloads;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
@@ -20,15 +23,32 @@ class EmptyStorageTest extends ClusterScenario {
     private static final int SUBSCRIBERS = 6;
     private static final int MESSAGES = 60;
 
-    private List<VolatileJournal> journals;
+    private List<MemoryJournal> journals;
     private List<SimClient> subscribers;
+
+    /** Gives a journal to a node whose storage plug-in is stopped. Like the Redis plug-in, it always offers the same one. */
+    private static MemoryJournal attachJournal(SimNode node) {
+        AtomicReference<Executor> thread = new AtomicReference<>();
+        MemoryJournal journal = new MemoryJournal(task -> thread.get().execute(task));
+        node.useJournal(() -> {
+            thread.set(node.process().newThread("journal"));
+            return journal;
+        });
+        node.startStorage();
+        return journal;
+    }
+
+    /** The plug-in has noticed the restart of its server. */
+    private static void offerAgain(SimNode node) {
+        node.updateStorage(0);
+    }
 
     private void fill(long seed, int messages) {
         create(seed, new SimCluster.Settings(3, Duration.ofSeconds(2), 512 << 10, 256 << 20))
                 .start();
         cluster.nodes().forEach(SimNode::stopStorage);
         settle();
-        journals = cluster.nodes().stream().map(VolatileJournal::new).toList();
+        journals = cluster.nodes().stream().map(EmptyStorageTest::attachJournal).toList();
         settle();
         SimClient publisher = clean("publisher", 2);
         subscribers = IntStream.range(0, SUBSCRIBERS)
@@ -49,7 +69,7 @@ class EmptyStorageTest extends ClusterScenario {
         fill(node, MESSAGES);
         cluster.expectDamage();
         journals.get(node - 1).restartEmpty();
-        journals.get(node - 1).offerAgain();
+        offerAgain(cluster.node(node));
         cluster.scheduler().runFor(60_000);
         expectAfterFailover(MESSAGES);
     }
@@ -58,8 +78,8 @@ class EmptyStorageTest extends ClusterScenario {
     void nothingIsLostAndNoNodeRestartsIfAllMessagesAreInMemory() {
         fill(1, 2);
         SimClient bystander = clean("bystander", 1);
-        journals.forEach(VolatileJournal::restartEmpty);
-        journals.forEach(VolatileJournal::offerAgain);
+        journals.forEach(MemoryJournal::restartEmpty);
+        cluster.nodes().forEach(EmptyStorageTest::offerAgain);
         cluster.scheduler().runFor(20_000);
         assertThat(bystander.isConnected()).isTrue();
         expectAfterFailover(2);
@@ -83,7 +103,7 @@ class EmptyStorageTest extends ClusterScenario {
         cluster.expectLoss();
         List<String> log = new ArrayList<>();
         cluster.narrateTo(log::add);
-        journals.forEach(VolatileJournal::restartEmpty);
+        journals.forEach(MemoryJournal::restartEmpty);
         List<Integer> inMemory = new ArrayList<>();
         for (int i = 0; i < journals.size(); i++) {
             int node = (first - 1 + i) % journals.size() + 1;
@@ -91,7 +111,7 @@ class EmptyStorageTest extends ClusterScenario {
                 subscribers.forEach(each -> inMemory.add(
                         QueuedPayloads.inMemory(broker(1).registry().get(each.id()))));
             }
-            journals.get(node - 1).offerAgain();
+            offerAgain(cluster.node(node));
             cluster.scheduler().runFor(gapMillis);
         }
         cluster.scheduler().runFor(60_000);
