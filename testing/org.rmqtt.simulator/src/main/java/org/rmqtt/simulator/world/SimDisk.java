@@ -26,6 +26,7 @@ import org.rmqtt.simulator.kernel.SimProcess;
  */
 public final class SimDisk {
     private static final long CAPACITY = 1L << 30;
+    private static final int SECTOR_BYTES = 512;
 
     private final Scheduler scheduler;
     private final Dice dice;
@@ -35,6 +36,11 @@ public final class SimDisk {
     private final Deque<NameChange> unsyncedNames = new ArrayDeque<>();
     private final int syncMicros;
     private final SimVolume volume;
+
+    /** See {@link #strict}. */
+    private boolean isStrict;
+
+    private Runnable beforeCall = () -> {};
     private int slowMillis;
     private boolean isFull;
 
@@ -114,6 +120,26 @@ public final class SimDisk {
         this.syncMicros = dice.between(100, 4000);
     }
 
+    /**
+     * A disk outside any cluster, whose fsyncs take no time. It promises less than that of a node: a power loss may keep any sectors of a
+     * write and either half of a rename, a failed fsync may lose a truncation, and a write that does not fit is partly done.
+     */
+    public static SimDisk strict(long seed) {
+        SimDisk disk = new SimDisk(new Scheduler(seed), new Coverage());
+        disk.isStrict = true;
+        return disk;
+    }
+
+    /** Its directory, for a caller outside any simulated process. */
+    public Folder directory() {
+        return new Directory(() -> {});
+    }
+
+    /** Sets what runs before each call that reads or changes a file or the directory. If it throws, the call has no effect. */
+    public void beforeEachCall(Runnable action) {
+        beforeCall = action;
+    }
+
     /** The volume that it is on. */
     public SimVolume volume() {
         return volume;
@@ -136,7 +162,12 @@ public final class SimDisk {
 
     /** Another program takes all free space. What the journal frees afterwards can be written again. */
     public void fillUp() {
-        usableBytes = size();
+        limitFreeSpace(0);
+    }
+
+    /** Another program takes all free space but so many bytes; {@link Long#MAX_VALUE} ends that. */
+    public void limitFreeSpace(long bytes) {
+        usableBytes = size() + Math.min(bytes, CAPACITY - size());
     }
 
     /** So many percent of the fsyncs fail. As on Linux, the data of a failed one stays in the cache and is never written. */
@@ -318,8 +349,7 @@ public final class SimDisk {
                 if (dice.oneIn(3)) {
                     file.durable.apply(change);
                 } else if (change.bytes != null && dice.oneIn(3)) {
-                    byte[] torn = Arrays.copyOf(change.bytes, dice.below(change.bytes.length + 1));
-                    file.durable.apply(new Change(change.position, torn));
+                    file.durable.apply(tear(change));
                 }
             }
             file.unsynced.clear();
@@ -329,10 +359,16 @@ public final class SimDisk {
         }
     }
 
+    private Change tear(Change write) {
+        int end = dice.below(write.bytes.length + 1);
+        int start = isStrict ? SECTOR_BYTES * dice.below(end / SECTOR_BYTES + 1) : 0;
+        return new Change(write.position + start, Arrays.copyOfRange(write.bytes, start, end));
+    }
+
     /** The real journal on this disk, with its threads in a process. */
     public DiskJournal openJournal(SimProcess process, long quotaBytes, long segmentBytes) {
         return new DiskJournal(
-                () -> new Directory(process),
+                () -> new Directory(process::unwindIfKilled),
                 process.maxHeapBytes() / 16,
                 quotaBytes,
                 segmentBytes,
@@ -394,18 +430,26 @@ public final class SimDisk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            if (isFull
-                    || (usableBytes < CAPACITY
-                            && SimDisk.this.size() + position + source.remaining() - size() > usableBytes)) {
+            beforeCall.run();
+            long room = usableBytes < CAPACITY ? usableBytes - SimDisk.this.size() + size() - position : CAPACITY;
+            if (isFull || source.remaining() > room) {
+                if (isStrict && !isFull && room > 0) {
+                    writeBytes(source, (int) room, position);
+                }
                 throw new IOException("No space left on device");
             }
-            byte[] bytes = new byte[source.remaining()];
+            writeBytes(source, source.remaining(), position);
+        }
+
+        private void writeBytes(ByteBuffer source, int count, long position) {
+            byte[] bytes = new byte[count];
             source.get(bytes);
             change(new Change((int) position, bytes));
         }
 
         @Override
         public void read(ByteBuffer target, long position) {
+            beforeCall.run();
             int from = (int) Math.min(position, cached.size);
             int count = Math.min(target.remaining(), cached.size - from);
             bytesRead += count;
@@ -419,15 +463,17 @@ public final class SimDisk {
 
         @Override
         public void truncate(long size) {
+            beforeCall.run();
             change(new Change((int) size, null));
         }
 
         @Override
         public void force() throws IOException {
+            beforeCall.run();
             long done = sync();
             if (syncFails()) {
-                unsynced.removeIf(
-                        change -> change.durableAt == Long.MAX_VALUE && change.bytes != null && dice.oneIn(2));
+                unsynced.removeIf(change ->
+                        change.durableAt == Long.MAX_VALUE && (isStrict || change.bytes != null) && dice.oneIn(2));
                 throw new IOException("Input/output error");
             }
             unsynced.forEach(change -> change.durableAt = Math.min(change.durableAt, done));
@@ -441,17 +487,17 @@ public final class SimDisk {
     }
 
     private final class Directory implements Folder {
-        private final SimProcess process;
+        private final Runnable unwindIfKilled;
 
-        Directory(SimProcess process) {
-            this.process = process;
+        Directory(Runnable unwindIfKilled) {
+            this.unwindIfKilled = unwindIfKilled;
         }
 
         private void dieIfDue() {
             if (directoryCallsUntilDeath > 0 && --directoryCallsUntilDeath == 0) {
                 coverage.add(Coverage.DEATH_IN_DIRECTORY_CHANGE);
                 death.run();
-                process.unwindIfKilled();
+                unwindIfKilled.run();
             }
         }
 
@@ -467,35 +513,50 @@ public final class SimDisk {
 
         @Override
         public List<String> names() {
+            beforeCall.run();
             return List.copyOf(files.keySet());
         }
 
         @Override
         public StoredFile open(String name) {
+            beforeCall.run();
             return files.get(name);
         }
 
         @Override
         public StoredFile create(String name) {
-            change(null, name, new SimFile());
+            beforeCall.run();
+            if (isStrict && files.containsKey(name)) {
+                files.get(name).change(new Change(0, null));
+            } else {
+                change(null, name, new SimFile());
+            }
             return files.get(name);
         }
 
         @Override
         public void rename(String from, String to) {
+            beforeCall.run();
             if (to.endsWith(".segment")) {
                 coverage.add(Coverage.COMPACTION);
             }
-            change(from, to, files.get(from));
+            if (isStrict) {
+                change(null, to, files.get(from));
+                change(from, null, null);
+            } else {
+                change(from, to, files.get(from));
+            }
         }
 
         @Override
         public void delete(String name) {
+            beforeCall.run();
             change(name, null, null);
         }
 
         @Override
         public void force() throws IOException {
+            beforeCall.run();
             dieIfDue();
             long done = sync();
             if (syncFails()) {

@@ -87,6 +87,11 @@ class WindowsRulesTest extends JournalContract {
         assertIntact("backup");
     }
 
+    /** Unwinds the caller past the handlers of exceptions. */
+    private static final class Crash extends Error {
+        private static final long serialVersionUID = 1;
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void aCrashAfterEitherRenameLosesNothing(int renames) throws IOException {
@@ -95,10 +100,10 @@ class WindowsRulesTest extends JournalContract {
             AtomicInteger left = new AtomicInteger(renames);
             files.afterMove = () -> {
                 if (left.decrementAndGet() == 0) {
-                    throw new SimulatedDisk.PowerLoss();
+                    throw new Crash();
                 }
             };
-            assertThatThrownBy(() -> store.compact(SEGMENT_BYTES, true)).isInstanceOf(SimulatedDisk.PowerLoss.class);
+            assertThatThrownBy(() -> store.compact(SEGMENT_BYTES, true)).isInstanceOf(Crash.class);
         }
         assertIntact("journal");
     }

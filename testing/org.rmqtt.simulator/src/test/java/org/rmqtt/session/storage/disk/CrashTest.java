@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.simulator.world.SimDisk;
 import org.rmqtt.test.support.Seeds;
 
 /**
@@ -21,6 +24,11 @@ class CrashTest {
     private static final int PROCESSES = 12;
     private static final int STEPS = 120;
     private static final int SEGMENT_BYTES = 24 * 1024;
+
+    /** Unwinds the caller of a disk that has lost power. */
+    private static final class PowerLoss extends Error {
+        private static final long serialVersionUID = 1;
+    }
 
     @Test
     void findsWhatWasThereAfterSomeWrite() {
@@ -36,30 +44,66 @@ class CrashTest {
     @Test
     void aFailedFsyncAtShutdownLeavesNoHoleAfterALaterPowerLoss() throws IOException {
         for (long seed : Seeds.rounds("rmqtt.seeds", 40)) {
-            SimulatedDisk disk = new SimulatedDisk(new Random(seed));
+            SimDisk disk = SimDisk.strict(seed);
             List<String> damages = new ArrayList<>();
             open(disk, damages).finish(1);
             SegmentStore failing = open(disk, damages);
-            disk.failToForce(true);
+            disk.setSyncFailures(100);
             assertThatIOException().isThrownBy(() -> failing.finish(1));
-            disk.goOn();
+            disk.setSyncFailures(0);
 
             open(disk, damages).finish(1);
-            disk.restart();
+            disk.losePower();
             open(disk, damages);
 
             assertThat(damages).as("seed " + seed).isEmpty();
         }
     }
 
+    /** The fsync that fails is that of a record, or that of a new segment's header. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatIsRecoveredAfterAFailedFsyncSurvivesAPowerLoss(boolean hasSegment) throws IOException {
+        for (long seed : Seeds.rounds("rmqtt.seeds", 40)) {
+            SimDisk disk = SimDisk.strict(seed);
+            List<String> damages = new ArrayList<>();
+            GroupCommit groups = new GroupCommit(open(disk, damages), 0);
+            if (hasSegment) {
+                writeRecord(groups);
+            }
+            disk.setSyncFailures(100);
+            assertThatIOException().isThrownBy(() -> writeRecord(groups));
+            disk.setSyncFailures(0);
+
+            SegmentStore next = new SegmentStore(disk.directory(), new Counts(damages::add));
+            writeRecord(new GroupCommit(next, next.open()));
+            List<Long> recovered = numbers(next);
+            disk.losePower();
+
+            assertThat(numbers(open(disk, damages))).as("seed " + seed).isEqualTo(recovered);
+            assertThat(damages).as("seed " + seed).isEmpty();
+        }
+    }
+
+    private static void writeRecord(GroupCommit groups) throws IOException {
+        groups.intake().append(() -> new byte[1]);
+        groups.turn(SEGMENT_BYTES);
+    }
+
+    private static List<Long> numbers(SegmentStore store) throws IOException {
+        List<Long> numbers = new ArrayList<>();
+        store.visit((number, record) -> numbers.add(number));
+        return numbers;
+    }
+
     @Test
     void anEarlierSegmentThatIsTruncatedInsideItsHeaderIsDamage() throws IOException {
-        SimulatedDisk disk = new SimulatedDisk(new Random(1));
+        SimDisk disk = SimDisk.strict(1);
         List<String> damages = new ArrayList<>();
         SegmentStore store = open(disk, damages);
         store.write(Group.empty(1), 1);
         store.write(Group.empty(2), 1);
-        Folder folder = disk.folder();
+        Folder folder = disk.directory();
         folder.open(folder.names().get(0)).truncate(Header.BYTES - 500);
 
         open(disk, damages);
@@ -67,15 +111,15 @@ class CrashTest {
         assertThat(damages).hasSize(1);
     }
 
-    private static SegmentStore open(SimulatedDisk disk, List<String> damages) throws IOException {
-        SegmentStore store = new SegmentStore(disk.folder(), new Counts(damages::add));
+    private static SegmentStore open(SimDisk disk, List<String> damages) throws IOException {
+        SegmentStore store = new SegmentStore(disk.directory(), new Counts(damages::add));
         store.open();
         return store;
     }
 
     private static final class Story {
         private final Random random;
-        private final SimulatedDisk disk;
+        private final SimDisk disk;
         private final RecordReader reader = new RecordReader(16 * 1024);
 
         /** What is kept if nothing is lost. */
@@ -95,9 +139,39 @@ class CrashTest {
         private int asked;
         private boolean isWriting;
 
+        /** Negative for never. */
+        private int callsUntilPowerLoss = -1;
+
+        /** Whether other threads work before each call of the disk. */
+        private boolean runsOthers;
+
         Story(long seed) {
             random = new Random(seed);
-            disk = new SimulatedDisk(random);
+            disk = SimDisk.strict(seed);
+            disk.beforeEachCall(this::beforeCall);
+        }
+
+        private void beforeCall() {
+            if (callsUntilPowerLoss == 0) {
+                throw new PowerLoss();
+            }
+            callsUntilPowerLoss--;
+            if (runsOthers) {
+                runsOthers = false;
+                others();
+                runsOthers = true;
+            }
+        }
+
+        private void endFaults() {
+            callsUntilPowerLoss = -1;
+            disk.limitFreeSpace(Long.MAX_VALUE);
+            disk.setSyncFailures(0);
+        }
+
+        private void losePower() {
+            disk.losePower();
+            endFaults();
         }
 
         void run() throws IOException {
@@ -105,31 +179,31 @@ class CrashTest {
                 try {
                     begin();
                     if (random.nextInt(3) > 0) {
-                        disk.losePowerAfter(random.nextInt(300));
+                        callsUntilPowerLoss = random.nextInt(300);
                     }
                     for (int step = 0; step < STEPS; step++) {
                         step();
                     }
                     end();
-                } catch (SimulatedDisk.PowerLoss e) {
+                } catch (PowerLoss e) {
                     isWriting = false;
-                    disk.restart();
+                    losePower();
                 }
             }
         }
 
         private void begin() throws IOException {
             if (random.nextInt(10) == 0) {
-                disk.losePowerAfter(random.nextInt(20));
+                callsUntilPowerLoss = random.nextInt(20);
             }
-            store = new SegmentStore(disk.folder(), new Counts(damage -> {}));
+            store = new SegmentStore(disk.directory(), new Counts(damage -> {}));
             long last = store.open();
             Map<Long, Integer> found = new TreeMap<>();
             store.visit((number, record) -> found.put(number, content(record)));
             assertThat(possible).as("what may be found").contains(found);
             assertThat(last).isGreaterThanOrEqualTo(lastWritten);
             lastNumber = last;
-            disk.goOn();
+            endFaults();
             groups = new GroupCommit(store, last);
             model = found;
             possible = new ArrayList<>(List.of(Map.copyOf(found)));
@@ -139,16 +213,15 @@ class CrashTest {
 
         /** In order, killed, or without power. */
         private void end() throws IOException {
-            disk.meanwhile(() -> {});
             switch (random.nextInt(3)) {
                 case 0 -> {
-                    disk.goOn();
+                    endFaults();
                     turn();
                     store.finish(groups.intake().last());
                     assertThat(possible).hasSize(1);
                 }
-                case 1 -> disk.goOn();
-                default -> disk.restart();
+                case 1 -> endFaults();
+                default -> losePower();
             }
         }
 
@@ -233,24 +306,24 @@ class CrashTest {
                         .max()
                         .orElse(lastWritten);
             } catch (IOException e) {
-                assertThat(e).hasMessageMatching("No space.*|.*force.*|Input.*");
+                assertThat(e).hasMessageMatching("No space.*|Input.*");
             }
             isWriting = false;
         }
 
         private void compact() throws IOException {
             try {
-                disk.meanwhile(this::others);
+                runsOthers = true;
                 while (store.compact(SEGMENT_BYTES, random.nextBoolean())) {
                     read();
                 }
             } catch (IOException e) {
-                assertThat(e).hasMessageMatching("No space.*|.*force.*|Input.*");
-                assertThat(disk.folder().names())
+                assertThat(e).hasMessageMatching("No space.*|Input.*");
+                assertThat(disk.directory().names())
                         .as("files after a failed compaction")
                         .noneMatch(Compactor::isUnfinished);
             } finally {
-                disk.meanwhile(() -> {});
+                runsOthers = false;
             }
         }
 
@@ -276,8 +349,8 @@ class CrashTest {
         }
 
         private void trouble() {
-            disk.capacity(random.nextInt(3) == 0 ? disk.size() + random.nextInt(20_000) : Long.MAX_VALUE);
-            disk.failToForce(random.nextInt(8) == 0);
+            disk.limitFreeSpace(random.nextInt(3) == 0 ? random.nextInt(20_000) : Long.MAX_VALUE);
+            disk.setSyncFailures(random.nextInt(8) == 0 ? 100 : 0);
         }
     }
 }
