@@ -42,6 +42,9 @@ public final class SimLog {
     private static final long SUBMIT_MILLIS = 10_000;
     private static final int SNAPSHOT_LAG = 10;
 
+    /** The id of the log server that belongs to no node. */
+    private static final long EXTERNAL = 0;
+
     private final Scheduler scheduler;
     private final Dice dice;
     private final SimNetwork network;
@@ -101,6 +104,40 @@ public final class SimLog {
     /** While it is held, the running log server of a node sends no commands to the leader. */
     public void setHeld(long nodeId, boolean isHeld) {
         servers.get(nodeId).isHeld = isHeld;
+    }
+
+    /** While they are held, the running log server of a node completes no barriers. */
+    public void setBarriersHeld(long nodeId, boolean areHeld) {
+        servers.get(nodeId).areBarriersHeld = areHeld;
+    }
+
+    /**
+     * Lets a server outside the nodes lead. It needs no quorum, sends no snapshots and declares no node down, so that a script decides
+     * what happens. Called before the nodes start.
+     */
+    public void useExternalLeader() {
+        voters = List.of(EXTERNAL);
+        SimProcess process = new SimProcess(scheduler, "leader", 0);
+        elect(start(EXTERNAL, process, new StateReplica(process), 0, log -> {}));
+    }
+
+    private boolean hasExternalLeader() {
+        return voters.contains(EXTERNAL);
+    }
+
+    /** Cuts a node off from the external leader; returns what heals that. */
+    public Runnable disconnect(long nodeId) {
+        List<Runnable> cuts = List.of(network.cutLog(EXTERNAL, nodeId), network.cutLog(nodeId, EXTERNAL));
+        return () -> cuts.forEach(Runnable::run);
+    }
+
+    /** The external leader commits a command that no node has submitted. A {@linkplain #onCommit listener} may call this. */
+    public void append(Command command) {
+        byte[] bytes = CommandCodec.encode(new CommandCodec.Entry(command, 0, 0));
+        Batch batch = new Batch(List.of(new Submit(bytes, failure -> {}, scheduler.millis())));
+        batch.takenMillis = leader.machine.stampMillis();
+        uncommitted.add(batch);
+        commit();
     }
 
     /** Lets only the first nodes vote. Called before the nodes start. */
@@ -286,6 +323,7 @@ public final class SimLog {
         private long sentMillis;
         private boolean isStopped;
         private boolean isHeld;
+        private boolean areBarriersHeld;
         private boolean isApplying;
 
         Server(long id, SimProcess process, StateMachine machine, int applied) {
@@ -345,7 +383,7 @@ public final class SimLog {
             leadsSince = this == leader ? leadsSince : -1;
             leader.heardFrom.put(id, scheduler.millis());
             learn(committed.size());
-            if (hasQuorum() && known == committed.size()) {
+            if (hasQuorum() && known == committed.size() && !areBarriersHeld) {
                 barriers.forEach(barrier -> applier.execute(() -> barrier.complete(null)));
                 barriers.clear();
             }
@@ -401,7 +439,7 @@ public final class SimLog {
             if (!hasSynced(volume(id))) {
                 return;
             }
-            if (size - known > SNAPSHOT_LAG && size == committed.size() && dice.oneIn(2)) {
+            if (size - known > SNAPSHOT_LAG && size == committed.size() && !hasExternalLeader() && dice.oneIn(2)) {
                 installSnapshot(size);
             }
             for (; known < size; known++) {
@@ -476,7 +514,8 @@ public final class SimLog {
                     leadsSince < 0 ? -1 : now - leadsSince,
                     members.stream()
                             .filter(member -> !removed.contains(member))
-                            .map(member -> new LogStatus.Member(member, "", voters.contains(member)))
+                            .map(member ->
+                                    new LogStatus.Member(member, "", hasExternalLeader() || voters.contains(member)))
                             .toList(),
                     silent,
                     Map.of());

@@ -12,8 +12,11 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
+import org.rmqtt.core.broker.Broker;
+import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedReplica;
+import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.topic.tree.TopicTrees;
 import org.rmqtt.wire.HeartbeatProto;
@@ -22,17 +25,18 @@ import org.rmqtt.wire.HeartbeatProto;
 class RetainedSyncTest {
     private static final long NOTHING_RETAINED = 0;
 
-    private final TestNode node = new TestNode(1);
-    private final RetainedMessages retained =
-            new RetainedMessages(node.process, node.broker.memory(), new TopicTrees());
+    private final SimProcess process = new SimProcess(TestScheduler.create(), "node", 1);
+    private final Broker broker = new Broker(process, 1, process, new TopicTrees());
+    private final PeerHub hub = broker.cluster().hub();
+    private final RetainedMessages retained = new RetainedMessages(process, broker.memory(), new TopicTrees());
     private long seconds;
     private final RetainedSync sync =
-            new RetainedSync(retained, node.cluster.hub, node.loop(), () -> TimeUnit.SECONDS.toNanos(seconds));
+            new RetainedSync(retained, hub, process.loop(0), () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @BeforeEach
     void join() {
         NodeRef own = new NodeRef(1, 1);
-        node.cluster.hub.join(own, List.of(own, new NodeRef(2, 2)));
+        hub.join(own, List.of(own, new NodeRef(2, 2)));
         retained.mirror().use(new Store(), failure -> {
             throw new AssertionError(failure);
         });
@@ -141,7 +145,7 @@ class RetainedSyncTest {
     @Test
     void toBeEqualToANodeThatHasJustStartedTooSaysNothingWhileAnotherOneKnowsMore() {
         NodeRef own = new NodeRef(1, 1);
-        node.cluster.hub.join(own, List.of(own, new NodeRef(2, 2), new NodeRef(3, 3)));
+        hub.join(own, List.of(own, new NodeRef(2, 2), new NodeRef(3, 3)));
         compare(2, retained.replica().digest(), false);
         assertThat(sync.isWhole()).as("node 3 has not been heard of").isFalse();
         compare(3, 77, true);

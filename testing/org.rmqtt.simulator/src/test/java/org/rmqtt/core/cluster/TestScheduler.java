@@ -2,8 +2,6 @@ package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.logging.SimLogging;
@@ -29,23 +27,5 @@ public final class TestScheduler {
     /** Runs events until a condition holds, which must not run events itself. */
     public static void runUntil(Scheduler scheduler, String what, BooleanSupplier condition) {
         assertThat(scheduler.runUntil(condition, TIMEOUT_MILLIS)).as(what).isTrue();
-    }
-
-    /** Checks a condition once in each simulated millisecond until it holds. It may run events. */
-    static void poll(Scheduler scheduler, String what, BooleanSupplier condition) {
-        long deadline = scheduler.millis() + TIMEOUT_MILLIS;
-        while (!condition.getAsBoolean()) {
-            if (scheduler.millis() > deadline) {
-                throw new AssertionError("timed out: " + what);
-            }
-            scheduler.runFor(1);
-        }
-    }
-
-    /** Runs events until a future is done, and returns its result. */
-    static <T> T await(Scheduler scheduler, CompletionStage<T> stage) {
-        CompletableFuture<T> future = stage.toCompletableFuture();
-        runUntil(scheduler, "a future completes", future::isDone);
-        return future.join();
     }
 }
