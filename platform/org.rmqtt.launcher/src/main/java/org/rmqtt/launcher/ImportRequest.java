@@ -1,5 +1,9 @@
 package org.rmqtt.launcher;
 
+import static org.rmqtt.launcher.CommandSpecs.flag;
+import static org.rmqtt.launcher.CommandSpecs.option;
+import static org.rmqtt.launcher.CommandSpecs.parameter;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;
@@ -10,8 +14,6 @@ import java.util.List;
 import org.rmqtt.launcher.startup.BundleClasses;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
@@ -44,18 +46,17 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
         spec.usageMessage()
                 .description(
                         "Converts Mosquitto's configuration, and copies its sessions and retained messages. Exit code: 0 complete, 1 something was not carried over, 2 error.");
-        parameter(spec, "0", "BROKER", "The other broker: mosquitto.");
-        parameter(spec, "1", "FILE", "Its configuration file.");
+        parameter(spec, "BROKER", "The other broker: mosquitto.");
+        parameter(spec, "FILE", "Its configuration file.");
         option(spec, "--out", "DIR", "The directory for the new configuration. Default: imported.");
         option(spec, "--data-dir", "DIR", "The data directory that receives them. Default: data/1.");
-        option(
+        flag(
                 spec,
                 "--force",
-                null,
                 "Overwrites configuration files. Session storage that a broker has used is never overwritten.");
         option(spec, "--db", "FILE", "The stopped Mosquitto's mosquitto.db or SQLite file. Default: from FILE.");
-        option(spec, "--no-sessions", null, "Does not copy sessions and their queued messages.");
-        option(spec, "--no-retained", null, "Does not copy retained messages.");
+        flag(spec, "--no-sessions", "Does not copy sessions and their queued messages.");
+        flag(spec, "--no-retained", "Does not copy retained messages.");
         option(
                 spec,
                 "--from",
@@ -71,26 +72,6 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
         option(spec, "--key", "FILE", "Its private key.");
         CommandLineOptions.addHelp(spec);
         return spec;
-    }
-
-    private static void parameter(CommandSpec spec, String index, String label, String description) {
-        spec.addPositional(PositionalParamSpec.builder()
-                .type(String.class)
-                .index(index)
-                .paramLabel(label)
-                .required(true)
-                .description(description)
-                .build());
-    }
-
-    /** An option without a label is a flag. */
-    private static void option(CommandSpec spec, String name, String label, String description) {
-        OptionSpec.Builder option = OptionSpec.builder(name).description(description);
-        spec.addOption((label == null
-                        ? option
-                        : option.type(label.matches("DIR|FILE") ? Path.class : String.class)
-                                .paramLabel(label))
-                .build());
     }
 
     static ImportRequest of(ParseResult result) {

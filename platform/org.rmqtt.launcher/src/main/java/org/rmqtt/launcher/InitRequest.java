@@ -1,5 +1,8 @@
 package org.rmqtt.launcher;
 
+import static org.rmqtt.launcher.CommandSpecs.option;
+import static org.rmqtt.launcher.CommandSpecs.parameter;
+
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -10,8 +13,6 @@ import java.util.stream.Stream;
 import org.rmqtt.launcher.init.Installer;
 import org.rmqtt.launcher.init.Setup;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code rmqttd init}: takes a {@link Setup} from the options. On a terminal, it asks for what they leave open. */
@@ -21,13 +22,7 @@ record InitRequest(ParseResult options) implements ToolRequest {
         spec.usageMessage()
                 .description("Writes a configuration with TLS, a first user, access rules and an API token."
                         + " It overwrites nothing. On a terminal, it asks for what the options leave open.");
-        spec.addPositional(PositionalParamSpec.builder()
-                .type(Path.class)
-                .paramLabel("DIR")
-                .index("0")
-                .required(true)
-                .description("The directory for the files.")
-                .build());
+        parameter(spec, "DIR", "The directory for the files.");
         option(
                 spec,
                 "--host",
@@ -47,14 +42,6 @@ record InitRequest(ParseResult options) implements ToolRequest {
         return spec;
     }
 
-    private static void option(CommandSpec spec, String name, String label, String description) {
-        spec.addOption(OptionSpec.builder(name)
-                .type(String.class)
-                .paramLabel(label)
-                .description(description)
-                .build());
-    }
-
     @Override
     public boolean needsNode() {
         return false;
@@ -62,9 +49,8 @@ record InitRequest(ParseResult options) implements ToolRequest {
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException, InterruptedException {
-        Path directory = options.<Path>matchedPositionalValue(0, Path.of(""))
-                .toAbsolutePath()
-                .normalize();
+        Path directory =
+                Path.of(options.matchedPositionalValue(0, "")).toAbsolutePath().normalize();
         try {
             new Installer(setup(directory), PasswdRequest::put).install(directory, out);
             return 0;
@@ -75,24 +61,26 @@ record InitRequest(ParseResult options) implements ToolRequest {
     }
 
     private Setup setup(Path directory) {
-        List<String> nodes = list(options.matchedOptionValue("--nodes", ""));
+        List<String> nodes = list(value("--nodes", ""));
         List<String> hosts =
                 list(ask("--host", "Host names that clients connect to", nodes.isEmpty() ? "localhost" : ""));
         String user = ask("--user", "First user", "admin");
         Optional<Path> cert = path(ask("--cert", "Certificate file, or none for a new CA", ""));
-        Optional<Path> key =
-                path(cert.isEmpty() ? options.matchedOptionValue("--key", "") : ask("--key", "Key file", ""));
+        Optional<Path> key = path(cert.isEmpty() ? value("--key", "") : ask("--key", "Key file", ""));
         String alarmUrl = ask("--alarm-url", "Web-hook for alarms", "file://log/alarms.log");
-        Path installDir = path(options.matchedOptionValue("--install-dir", ""))
-                .orElse(nodes.isEmpty() ? directory : Path.of("/etc/rmqtt"));
+        Path installDir = path(value("--install-dir", "")).orElse(nodes.isEmpty() ? directory : Path.of("/etc/rmqtt"));
         return new Setup(hosts, user, cert, key, alarmUrl, nodes, installDir);
+    }
+
+    private String value(String option, String absent) {
+        return options.<Object>matchedOptionValue(option, absent).toString();
     }
 
     @SuppressWarnings("SystemConsoleNull") // it is null in Java 17 and 25
     private String ask(String option, String question, String absent) {
         Console console = System.console();
         if (options.hasMatchedOption(option) || console == null || !isTerminal(console)) {
-            return options.matchedOptionValue(option, absent);
+            return value(option, absent);
         }
         String answer = console.readLine("%s [%s]: ", question, absent);
         return answer == null || answer.isBlank() ? absent : answer.strip();
