@@ -44,7 +44,7 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     public static final String PID = "org.rmqtt.transport.listener";
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerComponent.class);
-    static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(2);
+    static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(1);
     private static final long FIRST_RETRY_MILLIS = 100;
     private static final long MAX_RETRY_MILLIS = 5000;
 

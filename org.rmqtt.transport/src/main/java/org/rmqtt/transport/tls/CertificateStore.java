@@ -1,10 +1,6 @@
 package org.rmqtt.transport.tls;
 
 import io.netty.handler.ssl.SslContext;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import org.rmqtt.api.config.FileWatch;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.tls.CaBundle;
 import org.rmqtt.api.tls.KeyMaterial;
@@ -44,7 +41,7 @@ public final class CertificateStore implements AutoCloseable {
     private volatile String certificateFailure = "";
     private volatile List<String> revocationProblems = List.of();
     private List<X509Certificate> authorities;
-    private List<String> seen;
+    private final FileWatch files;
 
     /**
      * Reads the files and begins to watch them.
@@ -69,7 +66,8 @@ public final class CertificateStore implements AutoCloseable {
         this.listener = listener;
         this.settings = settings;
         this.revocations = revocations;
-        this.seen = fingerprint();
+        this.files = new FileWatch(settings.files());
+        files.markRead();
         try {
             read(true);
         } catch (IllegalArgumentException e) {
@@ -193,22 +191,20 @@ public final class CertificateStore implements AutoCloseable {
         fragmentingContext = fragmenting;
     }
 
-    /** On the watcher's thread. A change is taken when the files look the same twice, so that they are written fully. */
+    /** On the watcher's thread. */
     private void check() {
-        List<String> now = fingerprint();
-        if (now.equals(seen) || !now.equals(fingerprint())) {
-            return;
+        if (files.isDue()) {
+            load();
         }
-        load(now);
     }
 
     /** Reads the files again, whether or not they seem to have changed. */
     public void reload() {
-        watcher.execute(() -> load(fingerprint()));
+        watcher.execute(this::load);
     }
 
-    private void load(List<String> files) {
-        seen = files;
+    private void load() {
+        files.markRead();
         try {
             read(false);
             certificateFailure = "";
@@ -218,31 +214,6 @@ public final class CertificateStore implements AutoCloseable {
                     + "; the previous certificate stays active";
             LOG.error("{}", certificateFailure);
             refreshRevocations();
-        }
-    }
-
-    private List<String> fingerprint() {
-        List<String> files = new ArrayList<>(3);
-        for (Path file : new Path[] {
-            settings.certificate(),
-            settings.key(),
-            settings.clientAuthorities(),
-            settings.ticketSecret(),
-            settings.revocations() == null ? null : settings.revocations().file()
-        }) {
-            if (file != null) {
-                files.add(fingerprint(file));
-            }
-        }
-        return files;
-    }
-
-    private static String fingerprint(Path file) {
-        try {
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            return attributes.lastModifiedTime() + " " + attributes.size() + " " + attributes.fileKey();
-        } catch (IOException e) {
-            return "unreadable";
         }
     }
 

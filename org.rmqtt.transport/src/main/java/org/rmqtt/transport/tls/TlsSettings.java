@@ -3,6 +3,8 @@ package org.rmqtt.transport.tls;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.TlsAlgorithms;
 
@@ -35,6 +37,18 @@ public record TlsSettings(
             return List.of();
         }
         return clientAuthorities == null ? own.chain() : KeyMaterial.authorities(clientAuthorities);
+    }
+
+    /** All files that are read. */
+    List<Path> files() {
+        return Stream.of(
+                        certificate,
+                        key,
+                        clientAuthorities,
+                        ticketSecret,
+                        revocations == null ? null : revocations.file())
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Without the password. */

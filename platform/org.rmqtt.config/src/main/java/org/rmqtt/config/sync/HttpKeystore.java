@@ -2,15 +2,12 @@ package org.rmqtt.config.sync;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.FileWatch;
 import org.rmqtt.api.config.OwnerFile;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.config.key.Catalog;
@@ -38,7 +36,7 @@ final class HttpKeystore {
     private final Path file;
     private KeyMaterial written;
     private List<Path> sources = List.of();
-    private List<FileTime> seen = List.of();
+    private FileWatch watch = new FileWatch(sources);
     private String password;
 
     HttpKeystore(Path dataDir) {
@@ -57,7 +55,8 @@ final class HttpKeystore {
                 .filter(Objects::nonNull)
                 .map(name -> Path.of(name.toString()))
                 .toList();
-        seen = times();
+        watch = new FileWatch(sources);
+        watch.markRead();
         Optional<KeyMaterial> own = read(http);
         http.keySet().removeAll(TLS_KEYS);
         if (own.isPresent()) {
@@ -101,19 +100,7 @@ final class HttpKeystore {
 
     /** Whether one of the files has changed since it was read. */
     boolean isStale() {
-        return !times().equals(seen);
-    }
-
-    private List<FileTime> times() {
-        List<FileTime> times = new ArrayList<>();
-        for (Path source : sources) {
-            try {
-                times.add(Files.getLastModifiedTime(source));
-            } catch (IOException e) {
-                times.add(FileTime.fromMillis(0));
-            }
-        }
-        return times;
+        return watch.isDue();
     }
 
     /** The certificate and the key that the server's properties name. An {@link IllegalArgumentException} says why they are unusable. */
