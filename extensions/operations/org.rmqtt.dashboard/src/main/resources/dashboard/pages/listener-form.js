@@ -25,8 +25,14 @@ const PRESETS = {
 const pathOf = (node, name) => `/nodes/${node}/listeners/${encodeURIComponent(name)}`;
 const isPlain = (kind) => ["tcp", "ws"].includes(kind);
 
-async function fieldsOf(kind, values) {
-  const settings = withValues(await get("/listeners/settings"), values);
+// A preset would override the value from listener.defaults.
+function presetsFor(described) {
+  const isInherited = (key) => described.some((each) => each.key === key && each.inherited);
+  return Object.fromEntries(Object.entries(PRESETS).filter(([key]) => !isInherited(key)));
+}
+
+function fieldsOf(kind, described, values) {
+  const settings = withValues(described, values);
   const labelled = (labels) => Object.entries(labels).map(([key, name]) => control({ ...settings.find((each) => each.key === key), name }));
   const [address, ...flags] = labelled(MAIN);
   Object.assign(address.control, { required: true, placeholder: "0.0.0.0:1884" });
@@ -54,20 +60,22 @@ function ownersOf(rows, node, name) {
 
 // All take the rows of /listeners.
 export async function addListener(rows) {
-  const { settings, files, elements } = await fieldsOf(KINDS[0], PRESETS);
+  const described = await get("/listeners/settings");
+  const presets = presetsFor(described);
+  const { settings, files, elements } = fieldsOf(KINDS[0], described, presets);
   const kind = choice(":kind", "Kind", KINDS);
   kind.control.onchange = ({ target }) => void (files.hidden = isPlain(target.value));
   function add(entered) {
     const name = `${entered[":kind"]}.${entered[":name"].trim()}`;
     const taken = chosen(rows, entered).filter((row) => has(row, name));
     if (taken.length) throw new Error(t("{0} already exists on node {1}.", name, nodeNames(ids(taken))));
-    return save(ids(chosen(rows, entered)), name, { ...PRESETS, ...edits(settings, entered) });
+    return save(ids(chosen(rows, entered)), name, { ...presets, ...edits(settings, entered) });
   }
   ask(t("Add a listener"), "Save", add, [nodeChoice(ids(rows), rows.length > 1), kind, field(":name", "Name", { required: true, placeholder: "internal" }), elements]);
 }
 
 export async function editListener(rows, { node, name, kind }) {
-  const { settings, elements } = await fieldsOf(kind, await get(pathOf(node, name)));
+  const { settings, elements } = fieldsOf(kind, await get("/listeners/settings"), await get(pathOf(node, name)));
   const { owners, where } = ownersOf(rows, node, name);
   ask(t("Edit {0}", name), "Save", (entered) => save(ids(chosen(owners, entered)), name, edits(settings, entered)), [where, elements]);
 }

@@ -44,6 +44,11 @@ public interface NodeConfig {
     /** As {@link #configure}, for the keys of a listener such as {@code tcp.external}. A listener that does not exist is added. */
     void configureListener(String listener, Map<String, ?> changes) throws IOException;
 
+    /** The values of {@code listener.defaults}, by key, which each listener inherits unless it sets its own. Secrets are not masked. */
+    default Map<String, Object> listenerDefaults() {
+        return Map.of();
+    }
+
     /**
      * Closes a listener and removes its keys. Blocks.
      *

@@ -20,13 +20,15 @@ import org.rmqtt.config.key.PluginCatalog;
  * @param builtInRules the rule lists that no source sets
  * @param configured what files, environment and command line set, before the overrides
  * @param overrides those of the sources that no later edit has replaced
+ * @param listenerDefaults what each listener inherits, by key
  */
 public record Loaded(
         Map<String, Map<String, Value>> values,
         List<Problem> problems,
         List<BuiltInRules> builtInRules,
         Map<String, Map<String, Value>> configured,
-        Overrides overrides) {
+        Overrides overrides,
+        Map<String, Object> listenerDefaults) {
     /** A rule list of a plug-in that has its built-in rules. */
     public record BuiltInRules(String plugin, MoreKeys.RuleList key) {}
 

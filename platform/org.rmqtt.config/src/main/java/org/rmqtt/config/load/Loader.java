@@ -74,7 +74,9 @@ public final class Loader {
         loader.listeners();
         loader.http();
         loader.log();
-        return new Loaded(loader.values, loader.findings.inOrder(), builtIn, configured, overrides);
+        Map<String, Object> inherited = new LinkedHashMap<>();
+        loader.inherited.forEach((key, value) -> inherited.put(key, value.value()));
+        return new Loaded(loader.values, loader.findings.inOrder(), builtIn, configured, overrides, inherited);
     }
 
     private void defaults() {

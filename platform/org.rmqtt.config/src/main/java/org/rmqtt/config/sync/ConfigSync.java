@@ -413,12 +413,17 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     @Override
     public void configureListener(String listener, Map<String, ?> changes) throws IOException {
         String pid = Catalog.LISTENER_PID + "~" + listener;
-        ListenerChange.check(listener, properties().getOrDefault(pid, Map.of()), changes);
+        ListenerChange.check(listener, properties().getOrDefault(pid, Map.of()), changes, listenerDefaults());
         await(() -> {
             store.changeListener(pid, changes);
             reconcile(null);
             return null;
         });
+    }
+
+    @Override
+    public Map<String, Object> listenerDefaults() {
+        return Map.copyOf(store.loaded().listenerDefaults());
     }
 
     @Override

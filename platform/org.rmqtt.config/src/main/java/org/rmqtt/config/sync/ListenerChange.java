@@ -20,7 +20,8 @@ final class ListenerChange {
     private ListenerChange() {}
 
     /** Throws an {@link IllegalArgumentException} with the reason. A new listener has no current values. */
-    static void check(String listener, Map<String, Object> current, Map<String, ?> changes) {
+    static void check(
+            String listener, Map<String, Object> current, Map<String, ?> changes, Map<String, Object> defaults) {
         String kind = listener.split("\\.", 2)[0];
         if (current.isEmpty()
                 && !(Catalog.LISTENER_KINDS.contains(kind) && listener.matches("\\w+\\.[A-Za-z][\\w-]{0,63}"))) {
@@ -29,6 +30,8 @@ final class ListenerChange {
         }
         Map<String, Object> next = new HashMap<>(current);
         next.putAll(changes);
+        // this also replaces the null of a removed key
+        defaults.forEach(next::putIfAbsent);
         if (!isEnabled(next)) {
             return;
         }

@@ -37,6 +37,8 @@ class DashboardSetupIT {
     @BeforeAll
     static void start() throws Exception {
         broker = BrokerProcess.in(Files.createDirectory(directory.resolve("near")))
+                .key("listener.defaults.max_inflight", "7")
+                .key("listener.defaults.key_password", "'hunter2'")
                 .plugin("rmqtt-http-api", "")
                 .start();
         browser = new Browser(
@@ -148,6 +150,8 @@ class DashboardSetupIT {
         String edit = "//tr[contains(.,'tcp.plant')]" + button("Edit");
         go("listeners")
                 .click(button("Add a listener"))
+                .await("document.querySelector('[name=max_inflight]')?.value === '7'")
+                .await("document.querySelector('[name=key_password]').value === '***'")
                 .type(input(":name"), "plant")
                 .type(input("addr"), "127.0.0.1:" + broker.port() + Browser.ENTER)
                 .awaitText("Address already in use")
@@ -160,7 +164,9 @@ class DashboardSetupIT {
                 .await(NO_DIALOG)
                 .awaitText("127.0.0.1:" + port);
         assertThat(code(port, Peer.of(5, "anonymous"))).isNotZero();
-        assertThat(Files.readString(broker.config())).contains("listener.tcp.plant.message_expiry_interval = \"0\"");
+        assertThat(Files.readString(broker.config()))
+                .contains("listener.tcp.plant.message_expiry_interval = \"0\"")
+                .doesNotContain("plant.max_inflight", "plant.key_password");
 
         browser.click(edit)
                 .click(input("allow_anonymous"))

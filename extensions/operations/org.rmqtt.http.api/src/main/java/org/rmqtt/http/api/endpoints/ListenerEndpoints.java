@@ -61,6 +61,7 @@ public record ListenerEndpoints(
                 List.of(),
                 request -> Endpoints.done(Json.array(Json.rows(forms.settings(FACTORY_PID))
                         .filter(row -> !IS_DERIVED.test(row.get("key").getAsString()))
+                        .map(this::withInheritedDefault)
                         .toList()))));
         all.add(new Endpoint(
                 "GET",
@@ -83,6 +84,21 @@ public record ListenerEndpoints(
                 "Closes a listener, and removes it from the configuration",
                 List.of(),
                 request -> ask(request, DELETE, new JsonObject())));
+    }
+
+    /** A value from {@code listener.defaults} replaces the built-in default of a key. */
+    private JsonObject withInheritedDefault(JsonObject setting) {
+        String key = setting.get("key").getAsString();
+        Object value = config.listenerDefaults().get(key);
+        if (value != null) {
+            Stream<?> items = value instanceof Object[] list ? Stream.of(list) : Stream.of(value);
+            List<String> texts = KeyCatalog.isSecret(key, value)
+                    ? List.of(PluginActions.HIDDEN.getAsString())
+                    : items.map(String::valueOf).toList();
+            setting.add("defaults", Json.GSON.toJsonTree(texts));
+            setting.addProperty("inherited", true);
+        }
+        return setting;
     }
 
     private CompletionStage<Reply> ask(Request request, String query, JsonObject keys) {
