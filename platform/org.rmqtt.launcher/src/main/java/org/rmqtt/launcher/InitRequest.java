@@ -17,6 +17,8 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code rmqttd init}: takes a {@link Setup} from the options. On a terminal, it asks for what they leave open. */
 record InitRequest(ParseResult options) implements ToolRequest {
+    private static final String NONE = "none";
+
     static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("init");
         spec.usageMessage()
@@ -29,7 +31,7 @@ record InitRequest(ParseResult options) implements ToolRequest {
                 "NAMES",
                 "The names or addresses that clients connect to, with commas. Default: localhost.");
         option(spec, "--user", "NAME", "The first user, who gets a random password. Default: admin.");
-        option(spec, "--cert", "FILE", "The server's certificate chain, as PEM. Default: one from a new CA.");
+        option(spec, "--cert", "FILE", "The server's certificate chain, as PEM. Default: none, for one from a new CA.");
         option(spec, "--key", "FILE", "Its private key.");
         option(spec, "--alarm-url", "URL", "A web-hook for alarms. Default: log/alarms.log in the data directory.");
         option(spec, "--nodes", "HOSTS", "The nodes of a Raft cluster, with commas. Each gets a directory in DIR.");
@@ -49,10 +51,13 @@ record InitRequest(ParseResult options) implements ToolRequest {
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException, InterruptedException {
-        Path directory =
-                Path.of(options.matchedPositionalValue(0, "")).toAbsolutePath().normalize();
+        Path directory = UserPaths.resolve(options.matchedPositionalValue(0, ""));
         try {
-            new Installer(setup(directory), PasswdRequest::put).install(directory, out);
+            Setup setup = setup(directory);
+            if (setup.cert().isPresent()) {
+                KeyCheck.require(setup.cert().get(), setup.key().orElseThrow(), err);
+            }
+            new Installer(setup, PasswdRequest::put).install(directory, out);
             return 0;
         } catch (IllegalArgumentException e) {
             err.println("rmqttd: " + e.getMessage());
@@ -65,7 +70,8 @@ record InitRequest(ParseResult options) implements ToolRequest {
         List<String> hosts =
                 list(ask("--host", "Host names that clients connect to", nodes.isEmpty() ? "localhost" : ""));
         String user = ask("--user", "First user", "admin");
-        Optional<Path> cert = path(ask("--cert", "Certificate file, or none for a new CA", ""));
+        String certAnswer = ask("--cert", "Certificate file, or none for a new CA", NONE);
+        Optional<Path> cert = path(certAnswer.equalsIgnoreCase(NONE) ? "" : certAnswer);
         Optional<Path> key = path(cert.isEmpty() ? value("--key", "") : ask("--key", "Key file", ""));
         String alarmUrl = ask("--alarm-url", "Web-hook for alarms", "file://log/alarms.log");
         Path installDir = path(value("--install-dir", "")).orElse(nodes.isEmpty() ? directory : Path.of("/etc/rmqtt"));
@@ -103,8 +109,6 @@ record InitRequest(ParseResult options) implements ToolRequest {
     }
 
     private static Optional<Path> path(String text) {
-        return text.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Path.of(text).toAbsolutePath().normalize());
+        return text.isEmpty() ? Optional.empty() : Optional.of(UserPaths.resolve(text));
     }
 }

@@ -94,6 +94,8 @@ class CommandCoverageIT {
                         + " --install-dir installed" + CERTIFICATE,
                 0,
                 "ada");
+        run("init", "mismatch --cert authority.pem --key node.key", 2, "node.key does not match the certificate");
+        assertThat(directory.resolve("mismatch")).doesNotExist();
         run("passwd", "--delete site/127.0.0.1/passwd ada", 0, "");
         assertThat(directory.resolve("site/127.0.0.1/passwd")).content().doesNotContain("ada:");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,12 @@ class InitIT {
     @Test
     void thePrintedLinePublishesToABrokerThatPassesTheChecklist() throws Exception {
         Path config = directory.resolve("my config/rmqtt.toml");
-        String printed = rmqttd("init", "my config");
+        String printed = Tools.run(
+                directory,
+                Stream.concat(
+                                Stream.of("env", "HOME=" + directory),
+                                Jvm.rmqttd("init", "~/my config", "--cert", "none").stream())
+                        .toArray(String[]::new));
         assertThat(Files.getPosixFilePermissions(config.resolveSibling("server.key")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(rmqttd("check", "--production", "-f", config.toString())).contains("warnings: 0", "open: 0");
