@@ -169,6 +169,7 @@ public final class ConfigCheck {
         line("plug-ins: " + String.join(", ", started));
         problems.addAll(loaded.problems());
         ClosedBroker.notice(loaded, catalog).ifPresent(text -> problems.add(new Problem(Problem.Severity.INFO, text)));
+        problems.addAll(RefusedCertificates.find(loaded.properties(), started, this::declares));
         problems.addAll(StartProblems.of(loaded, new UsabilityCheck(catalog, files, plugin -> false), started, there));
     }
 

@@ -45,6 +45,12 @@ final class NodeFiles {
                 """
                         .formatted(quote(setup.user())));
         files.put(
+                "plugins/rmqtt-auth-file.toml",
+                """
+                # On a listener that takes user names from client certificates, only the users in passwd need a password.
+                allow_certificates = true
+                """);
+        files.put(
                 API_FILE,
                 """
                 # The administrator's token for the dashboard and the HTTP API.

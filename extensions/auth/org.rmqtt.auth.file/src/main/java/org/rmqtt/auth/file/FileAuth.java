@@ -84,6 +84,8 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     /** The plug-in has started without a file. Clients that were connected then are not disconnected by the first user. */
     private volatile boolean toleratesStrangers;
 
+    private volatile boolean allowsCertificates;
+
     private final FileAuthorizer authorizer = new FileAuthorizer();
     private final List<ServiceRegistration<ConfigScope>> scopes;
 
@@ -120,6 +122,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             file = new PasswordFile(services.file(config.password__file()));
             watched = new WatchedFile(file.path());
             load();
+            allowsCertificates = config.allow__certificates();
             return config.priority();
         });
     }
@@ -223,12 +226,23 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         }
         PasswordFile.User user = user(client, listener);
         if (user == null) {
-            return CompletableFuture.completedFuture(AuthDecision.stranger(client));
+            return CompletableFuture.completedFuture(
+                    isAdmittedByCertificate(client) ? AuthDecision.ALLOW : AuthDecision.stranger(client));
         }
         if (password == null || user.kind() == null) {
             return CompletableFuture.completedFuture(AuthDecision.BAD_CREDENTIALS);
         }
         return verifier.verify(client.source(), user, password, allow(user));
+    }
+
+    /** For a name that the password file does not have. Until the file has been read, that is not known of any name. */
+    private boolean isAdmittedByCertificate(ClientInfo client) {
+        return allowsCertificates
+                && users != null
+                && client.connection().certificate() != null
+                && client.username() != null
+                && !client.username().isEmpty()
+                && !client.claimsName();
     }
 
     /** Null if the files of the client's listener do not have it. */
@@ -267,6 +281,9 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             return Authenticator.super.review(client, letIn);
         }
         PasswordFile.User user = user(client, listener);
+        if (user == null && isAdmittedByCertificate(client)) {
+            return AuthDecision.ALLOW;
+        }
         if (user == null && !letIn) {
             return toleratesStrangers && listener.isEmpty() ? AuthDecision.UNKNOWN : AuthDecision.stranger(client);
         }

@@ -77,6 +77,14 @@ import org.rmqtt.api.config.Takes;
     @Takes
     String acl__file() default "";
 
+    /** Whether a client certificate replaces the password. */
+    @AttributeDefinition(
+            name = "allow_certificates",
+            description = "Whether a client whose user name comes from its certificate is admitted without a "
+                    + "password. A user of the password file always needs the password.")
+    @Takes
+    boolean allow__certificates() default false;
+
     /** Plug-ins with a higher one are asked first. */
     @AttributeDefinition(
             name = "priority",
