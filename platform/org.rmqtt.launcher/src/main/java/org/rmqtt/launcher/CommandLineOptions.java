@@ -79,6 +79,9 @@ record CommandLineOptions(
         if (parent != null && parent.name().equals("store")) {
             return StoreCommands.request(result);
         }
+        if (parent != null && parent.name().equals("cert")) {
+            return new CertRequest(result);
+        }
         return switch (name) {
             case "rmqttd" -> null;
             case "check" ->
@@ -107,6 +110,10 @@ record CommandLineOptions(
             case "import" -> ImportRequest.of(result);
             case "stop" -> new StopRequest();
             case "recover" -> new ClusterRequest(name, "");
+            case "cert" ->
+                throw new ParameterException(
+                        result.commandSpec().commandLine(),
+                        "cert requires a subcommand: issue, list, renew, revoke or listen");
             case "store" ->
                 throw new ParameterException(
                         result.commandSpec().commandLine(),
@@ -185,6 +192,7 @@ record CommandLineOptions(
                         .description("Also warns of each key or value that an earlier release does not accept.")
                         .build());
         addStart(check);
+        spec.addSubcommand("cert", CertRequest.spec());
         spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());
         spec.addSubcommand("import", ImportRequest.spec());

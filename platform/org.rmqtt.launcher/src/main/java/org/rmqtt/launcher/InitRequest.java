@@ -50,7 +50,7 @@ record InitRequest(ParseResult options) implements ToolRequest {
     }
 
     @Override
-    public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException, InterruptedException {
+    public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
         Path directory = UserPaths.resolve(options.matchedPositionalValue(0, ""));
         try {
             Setup setup = setup(directory);
@@ -101,7 +101,7 @@ record InitRequest(ParseResult options) implements ToolRequest {
         }
     }
 
-    private static List<String> list(String text) {
+    static List<String> list(String text) {
         return Stream.of(text.split(",", -1))
                 .map(String::strip)
                 .filter(each -> !each.isEmpty())

@@ -70,6 +70,7 @@ class CommandCoverageIT {
                 .start()) {
             markAsRun("", start);
             runWithoutANode();
+            runCert();
             broker.awaitLine(line -> line.contains("is a member of the cluster"));
             Await.until("the shell listens", () -> Files.exists(directory.resolve("data/shell")));
             runImport(tlsPort);
@@ -98,6 +99,21 @@ class CommandCoverageIT {
         assertThat(directory.resolve("mismatch")).doesNotExist();
         run("passwd", "--delete site/127.0.0.1/passwd ada", 0, "");
         assertThat(directory.resolve("site/127.0.0.1/passwd")).content().doesNotContain("ada:");
+    }
+
+    private void runCert() throws Exception {
+        run("init", "pki", 0, "ca.pem");
+        Files.copy(
+                BrokerProcess.root().resolve("org.rmqtt.api/src/test/resources/org/rmqtt/api/tls/server.csr"),
+                directory.resolve("server.csr"));
+        String key = " --ca-key pki/ca.key";
+        String options = " --csr server.csr --host mqtt --days 30" + key;
+        run("cert", "", 2, "requires a subcommand");
+        run("cert issue", "pki server edge" + options, 0, "valid for edge, mqtt");
+        run("cert renew", "pki edge" + options, 0, "valid for edge, mqtt");
+        run("cert revoke", "pki edge" + key, 0, "Revoked edge");
+        run("cert list", "pki", 0, "revoked");
+        run("cert listen", "pki --addr 127.0.0.1:8884" + key, 0, "listener.tls.devices");
     }
 
     /** The broker stands in for Mosquitto. It has no count of retained messages in {@code $SYS}, which gives exit code 1. */

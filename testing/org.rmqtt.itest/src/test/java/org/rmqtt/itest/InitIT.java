@@ -12,8 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Await;
 
-/** Follows what {@code rmqttd init} prints, with other ports. */
+/** Follows what {@code rmqttd init} and {@code rmqttd cert} print, with other ports. */
 @Tag("long")
 class InitIT {
     @TempDir
@@ -49,7 +50,57 @@ class InitIT {
                     .contains("Connection Refused");
             retainsTheDeviceListOfALargeZigbeeNetwork(publish);
             assertThat(broker.output()).doesNotContain("WARN", "ERROR");
+            admitsDevicesBesidePasswordUsersUntilTheyAreRevoked(broker, publish);
         }
+    }
+
+    private void admitsDevicesBesidePasswordUsersUntilTheyAreRevoked(BrokerProcess broker, String user)
+            throws Exception {
+        int port = BrokerProcess.freePort();
+        rmqttd("cert", "listen", "my config", "--addr", "127.0.0.1:" + port);
+        String printed = rmqttd("cert", "issue", "my config", "device", "pump");
+        String device = printed.substring(printed.indexOf("mosquitto_pub")).strip() + " -d -V 5";
+        Await.until("the device publishes", () -> attempt(device).contains("received PUBACK"));
+        assertThat(attempt(user)).contains("received PUBACK");
+        assertThat(attempt(device.replaceFirst("--cert .* -t ", "-u pump -t "))).doesNotContain("CONNACK");
+        assertThat(attempt(user.replaceFirst("-u admin -P \\S+", "-u pump"))).contains("Connection Refused");
+
+        String subscriber = device.replace("mosquitto_pub", "mosquitto_sub").replace("-m hi", "");
+        assertThat(attempt(subscriber.replace("-t hello", "-u admin -E -t '$SYS/#'")))
+                .as("only admin may read $SYS")
+                .contains("Subscribed (mid: 1): 135");
+        refusesACertificateInTheNameOfAPasswordUser(device);
+
+        Path log = directory.resolve("subscriber.log");
+        Process process = new ProcessBuilder("sh", "-c", "exec stdbuf -oL " + subscriber)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            Await.until("the device has subscribed", () -> Files.readString(log).contains("Subscribed"));
+            rmqttd("cert", "revoke", "my config", "pump");
+            Await.until(
+                    "the device is disconnected", () -> Files.readString(log).contains("DISCONNECT (135)"));
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(attempt(device)).doesNotContain("PUBACK");
+        broker.awaitLine(line -> line.contains("the client certificate is revoked"));
+    }
+
+    /** {@code rmqttd cert} would not issue it. */
+    private void refusesACertificateInTheNameOfAPasswordUser(String device) throws Exception {
+        Tools.run(
+                directory.resolve("my config"),
+                "sh",
+                "-c",
+                "openssl req -new -key certs/pump.key -subj /CN=admin"
+                        + " | openssl x509 -req -CA ca.pem -CAkey ca.key -set_serial 1 -out certs/admin.pem");
+        assertThat(attempt(device.replace("pump.pem", "admin.pem"))).contains("received CONNACK (134)");
+    }
+
+    private String attempt(String line) throws Exception {
+        return Tools.run(directory, "sh", "-c", line + " || true");
     }
 
     /** Mosquitto 2.1 accepts packets of up to 2,000,000 bytes. */

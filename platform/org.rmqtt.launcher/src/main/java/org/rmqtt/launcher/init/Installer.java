@@ -1,15 +1,21 @@
 package org.rmqtt.launcher.init;
 
+import static org.rmqtt.launcher.init.Quoting.word;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.rmqtt.launcher.x509.LocalCa;
+import org.rmqtt.launcher.x509.Pem;
 
 /** Writes the files of a {@link Setup}, and says how to use them. */
 public final class Installer {
@@ -33,22 +39,18 @@ public final class Installer {
     }
 
     /** Writes nothing if one of the files exists. */
-    public void install(Path directory, PrintStream out) throws IOException, InterruptedException {
+    public void install(Path directory, PrintStream out) throws IOException {
         Map<Path, String> files = new LinkedHashMap<>();
         Map<String, String> shared = new LinkedHashMap<>();
         Path temporary = Files.createTempDirectory("rmqtt-init");
         try {
             passwords.put(temporary.resolve("passwd"), setup.user(), password);
             shared.put("passwd", Files.readString(temporary.resolve("passwd")));
-            if (setup.cert().isEmpty()) {
-                LocalCa ca = LocalCa.issue(setup.names(), temporary);
-                files.put(directory.resolve("ca.pem"), ca.caCertificate());
-                files.put(directory.resolve("ca.key"), ca.caKey());
-                shared.put("server.pem", ca.certificate());
-                shared.put("server.key", ca.key());
-            }
         } finally {
             delete(temporary);
+        }
+        if (setup.cert().isEmpty()) {
+            addCertificates(directory, files, shared);
         }
         NodeFiles texts = new NodeFiles(setup);
         List<Path> homes = setup.nodes().isEmpty()
@@ -67,6 +69,23 @@ public final class Installer {
         }
         new PrivateFiles(directory).create(files, dataDirs);
         explain(directory, homes, out);
+    }
+
+    /** Each node gets the CA's certificate and CRL, for a listener that accepts client certificates. */
+    private void addCertificates(Path directory, Map<Path, String> files, Map<String, String> shared)
+            throws IOException {
+        try {
+            LocalCa ca = LocalCa.create();
+            KeyPair keys = LocalCa.newKeys();
+            shared.put("ca.pem", Pem.of(ca.certificate()));
+            shared.put("crl.pem", Pem.of(ca.emptyCrl()));
+            List.of("ca.pem", "crl.pem").forEach(name -> files.put(directory.resolve(name), shared.get(name)));
+            files.put(directory.resolve("ca.key"), Pem.of(ca.key()));
+            shared.put("server.pem", Pem.of(ca.issueServer(setup.names(), keys.getPublic(), LocalCa.DEFAULT_DAYS)));
+            shared.put("server.key", Pem.of(keys.getPrivate()));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("failed to issue the certificates: " + e, e);
+        }
     }
 
     private boolean isService() {
@@ -108,7 +127,7 @@ public final class Installer {
         Optional<Path> trusted = Optional.of(directory.resolve("ca.pem"))
                 .filter(any -> setup.cert().isEmpty());
         trusted.ifPresent(file ->
-                out.println("Give " + file + " to the clients. The broker does not need ca.key; store it elsewhere."));
+                out.println("Give " + file + " to the clients. Only rmqttd cert needs ca.key; keep it secret."));
         for (int i = 0; i < setup.nodes().size(); i++) {
             out.println("Copy " + homes.get(i) + " to " + setup.installDir() + " on "
                     + setup.nodes().get(i));
@@ -120,11 +139,5 @@ public final class Installer {
         out.println("  mosquitto_pub -h " + setup.names().get(0) + " -p 8883"
                 + trusted.map(file -> " --cafile " + word(file)).orElse("") + " -u " + setup.user() + " -P " + password
                 + " -t hello -m hi -q 1");
-    }
-
-    /** One word of a POSIX shell. */
-    private static String word(Path path) {
-        String text = path.toString();
-        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

@@ -1,8 +1,8 @@
 package org.rmqtt.launcher.init;
 
 import static java.util.stream.Collectors.joining;
+import static org.rmqtt.launcher.init.Quoting.quote;
 
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -151,18 +151,5 @@ final class NodeFiles {
                 .mapToObj(
                         i -> quote((i + 1) + "@" + setup.nodes().get(i).replaceFirst("^(.*:.*)$", "[$1]") + ":" + port))
                 .collect(joining(", "));
-    }
-
-    private static String quote(Path path) {
-        return quote(path.toString());
-    }
-
-    /** A TOML basic string. */
-    private static String quote(String text) {
-        return text.codePoints()
-                .mapToObj(c -> Character.isISOControl(c)
-                        ? "\\u" + HexFormat.of().toHexDigits((char) c)
-                        : (c == '"' || c == '\\' ? "\\" : "") + Character.toString(c))
-                .collect(joining("", "\"", "\""));
     }
 }

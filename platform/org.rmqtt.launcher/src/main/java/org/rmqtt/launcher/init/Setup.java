@@ -25,18 +25,25 @@ public record Setup(
         Path installDir) {
     private static final String HOST = "[A-Za-z0-9][A-Za-z0-9.-]{0,252}|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}";
 
+    /** What a user name may be. It is also safe as a file name and as a common name. */
+    public static final String USER = "\\w[\\w.@-]{0,63}";
+
     /** Checks the values. */
     public Setup {
         require(!hosts.isEmpty() || !nodes.isEmpty(), "--host is empty");
-        Stream.concat(hosts.stream(), nodes.stream())
-                .forEach(host -> require(host.matches(HOST), host + " is not a host name or an IP address"));
+        Stream.concat(hosts.stream(), nodes.stream()).forEach(Setup::requireHost);
         require(Set.copyOf(nodes).size() == nodes.size(), "--nodes names a host twice");
-        require(user.matches("\\w[\\w.@-]{0,63}"), "--user: expected up to 64 letters, digits and the characters _.@-");
+        require(user.matches(USER), "--user: expected up to 64 letters, digits and the characters _.@-");
         require(cert.isPresent() == key.isPresent(), "--cert and --key must be given together");
         Stream.concat(cert.stream(), key.stream())
                 .forEach(file ->
                         require(Files.isRegularFile(file) && Files.isReadable(file), file + " is not a readable file"));
         require(alarmUrl.matches("(https?|file)://\\S+"), "--alarm-url: expected an http://, https:// or file:// URL");
+    }
+
+    /** Refuses what is neither a host name nor an IP address. */
+    public static void requireHost(String host) {
+        require(host.matches(HOST), host + " is not a host name or an IP address");
     }
 
     private static void require(boolean isValid, String problem) {
