@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
-import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.test.support.Ports;
 
 class PeerNetworkTest {

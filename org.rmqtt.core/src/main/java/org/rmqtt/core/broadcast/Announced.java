@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.wire.AnnouncementProto;
 import org.rmqtt.wire.DemandProto;
 import org.rmqtt.wire.PresenceProto;

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.memory.PeerLimit;
+import org.rmqtt.core.limits.memory.PeerLimit;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.routing.SharedGroup;

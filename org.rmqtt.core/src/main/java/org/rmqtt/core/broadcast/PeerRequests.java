@@ -7,8 +7,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.rmqtt.api.cluster.Broadcast;
-import org.rmqtt.core.flow.BulkWindow;
-import org.rmqtt.core.flow.ProgressClock;
+import org.rmqtt.core.cluster.flow.BulkWindow;
+import org.rmqtt.core.cluster.flow.ProgressClock;
 import org.rmqtt.wire.RequestProto;
 
 /** Sends the requests to one node, and decides when they time out. Confined to the thread of the package. */

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.peer.QueuedMessages;
+import org.rmqtt.core.cluster.peer.QueuedMessages;
 import org.rmqtt.core.session.SessionContent;
 import org.rmqtt.wire.OwedRetainedProto;
 import org.rmqtt.wire.QueuedProto;

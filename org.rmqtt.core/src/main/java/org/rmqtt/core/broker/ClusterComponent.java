@@ -21,8 +21,8 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterSettings;
-import org.rmqtt.core.peer.PeerSettings;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.peer.PeerSettings;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 
 /** Binds the running broker to the terms, the log and the network of a cluster as they come and go. */
 @Component(

@@ -14,8 +14,8 @@ import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.StateBudget;
+import org.rmqtt.core.limits.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.StateBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

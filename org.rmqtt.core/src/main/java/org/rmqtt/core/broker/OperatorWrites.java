@@ -7,7 +7,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.journal.NodeJournal;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainRefusal;
 

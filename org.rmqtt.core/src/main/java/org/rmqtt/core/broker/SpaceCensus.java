@@ -19,16 +19,16 @@ import org.rmqtt.api.broker.SpaceView.Share;
 import org.rmqtt.api.broker.SpaceView.Store;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.packet.Will;
-import org.rmqtt.core.capacity.StoreUsage;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.memory.Weight;
+import org.rmqtt.core.limits.space.OwnerTally;
+import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.retain.RetainedOwners;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.LastConnects;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionSpace;
 import org.rmqtt.core.session.SessionViews;
-import org.rmqtt.core.space.OwnerTally;
-import org.rmqtt.core.space.Owners;
 import org.rmqtt.state.ClientRecord;
 
 /**

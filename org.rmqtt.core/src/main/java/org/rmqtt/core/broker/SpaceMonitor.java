@@ -18,10 +18,10 @@ import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.SpaceView.Share;
 import org.rmqtt.api.broker.SpaceView.Store;
 import org.rmqtt.api.operation.AlarmSource.Condition;
-import org.rmqtt.core.capacity.ClusterCapacity;
-import org.rmqtt.core.capacity.StoreUsage;
-import org.rmqtt.core.space.Owners;
-import org.rmqtt.core.space.SpaceGuard;
+import org.rmqtt.core.limits.capacity.ClusterCapacity;
+import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.space.Owners;
+import org.rmqtt.core.limits.space.SpaceGuard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -3,7 +3,7 @@ package org.rmqtt.core.client;
 import java.util.List;
 import java.util.function.Function;
 import org.rmqtt.api.throttle.ThrottleReason;
-import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.limits.budget.Steps;
 
 /**
  * Splits the filters of a SUBSCRIBE or UNSUBSCRIBE into slices that each fit into a round of the work budget and into one command.

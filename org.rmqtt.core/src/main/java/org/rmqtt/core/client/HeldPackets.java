@@ -5,7 +5,7 @@ import java.util.Queue;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.Publish;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 
 /** The packets of one connection that have been read and wait, in order of arrival. Confined to the session's loop. */
 final class HeldPackets {

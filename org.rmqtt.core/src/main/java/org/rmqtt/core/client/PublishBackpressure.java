@@ -8,7 +8,7 @@ import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.DrainReserves;

@@ -2,8 +2,8 @@ package org.rmqtt.core.client;
 
 import java.util.BitSet;
 import java.util.List;
-import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.limits.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionSpace;

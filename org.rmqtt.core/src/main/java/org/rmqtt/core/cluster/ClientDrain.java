@@ -3,9 +3,9 @@ package org.rmqtt.core.cluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.core.cluster.peer.LaneSet;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.core.node.Operations;
-import org.rmqtt.core.peer.LaneSet;
-import org.rmqtt.core.peer.PeerHub;
 
 /** Refuses new clients, and lets the connected ones finish their in-flight messages. Confined to the cluster's thread. */
 final class ClientDrain {

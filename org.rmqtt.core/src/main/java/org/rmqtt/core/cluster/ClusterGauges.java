@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.cluster.failover.SessionLosses;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.core.log.StateReplica;
-import org.rmqtt.core.peer.PeerHub;
 
 /** The metrics of this node's membership. Any thread. */
 final class ClusterGauges {

@@ -1,8 +1,8 @@
 package org.rmqtt.core.cluster;
 
 import java.time.Duration;
-import org.rmqtt.core.peer.PeerSettings;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.peer.PeerSettings;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 
 /**
  * How this node works as part of a cluster.

@@ -3,8 +3,8 @@ package org.rmqtt.core.cluster;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.core.limits.memory.StateBudget;
 import org.rmqtt.core.log.StateReplica;
-import org.rmqtt.core.memory.StateBudget;
 import org.rmqtt.wire.HeartbeatProto;
 
 /** Tells the other nodes that this one is alive, and what it knows. Confined to the cluster's thread. */

@@ -8,11 +8,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.cluster.peer.LaneSet;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.node.Operations;
-import org.rmqtt.core.peer.LaneSet;
-import org.rmqtt.core.peer.PeerHub;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -3,9 +3,9 @@ package org.rmqtt.core.cluster;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateReplica;
-import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.state.Command.NodeRef;
 
 /** Tracks whether, and for how long, sessions have had too few replicas. Thread-safe. */

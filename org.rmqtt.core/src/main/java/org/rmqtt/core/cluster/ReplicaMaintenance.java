@@ -3,8 +3,8 @@ package org.rmqtt.core.cluster;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.core.cluster.failover.InboxMover;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.state.Command.NodeRef;
 
 /** Adapts the replicas of sessions and delayed messages to the members and their capacity. Confined to the cluster's thread. */

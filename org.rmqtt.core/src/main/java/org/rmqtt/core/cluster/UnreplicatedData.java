@@ -3,8 +3,8 @@ package org.rmqtt.core.cluster;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.HeartbeatProto;
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.ZoneReport;
 import org.rmqtt.api.cluster.LogStatus.Member;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command.NodeRef;

@@ -1,2 +1,5 @@
-/** This node's place in a cluster: joining and leaving, heartbeats, finding dead nodes, equal retained messages. */
+/**
+ * This node's place in a Raft cluster: joining and leaving, heartbeats, failure detection and the repair of retained messages. Outside this
+ * package and those below it, only {@code broker} and {@code broadcast} may use them.
+ */
 package org.rmqtt.core.cluster;

@@ -24,14 +24,14 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
-import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Passage;
-import org.rmqtt.core.memory.Holder;
-import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.Weight;
-import org.rmqtt.core.space.Owners;
+import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.memory.Holder;
+import org.rmqtt.core.limits.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.Weight;
+import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**

@@ -2,7 +2,7 @@ package org.rmqtt.core.delivery;
 
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.codec.WireMessages;

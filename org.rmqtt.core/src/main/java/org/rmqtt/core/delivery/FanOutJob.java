@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.budget.Steps;
-import org.rmqtt.core.budget.WorkAccount;
 import org.rmqtt.core.journal.PendingMessage;
+import org.rmqtt.core.limits.budget.Steps;
+import org.rmqtt.core.limits.budget.WorkAccount;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.Recipient;
 

@@ -1,8 +1,8 @@
 package org.rmqtt.core.delivery;
 
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.capacity.Capacity;
-import org.rmqtt.core.capacity.Resource;
+import org.rmqtt.core.limits.capacity.Capacity;
+import org.rmqtt.core.limits.capacity.Resource;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
 

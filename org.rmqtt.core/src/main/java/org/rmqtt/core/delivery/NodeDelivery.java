@@ -5,7 +5,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.NodeJournal;
-import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.SharedGroup;
 

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.budget.HandoffWindow;
-import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.journal.PendingMessage;
-import org.rmqtt.core.memory.Holder;
+import org.rmqtt.core.limits.budget.HandoffWindow;
+import org.rmqtt.core.limits.budget.Steps;
+import org.rmqtt.core.limits.memory.Holder;
 
 /**
  * What one loop has for the sessions of another: gathered during a turn and handed over in one task at its end. The

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.overload.FairQueue;
 import org.rmqtt.api.security.ClientInfo;
-import org.rmqtt.core.budget.Steps;
-import org.rmqtt.core.budget.WorkAccount;
+import org.rmqtt.core.limits.budget.Steps;
+import org.rmqtt.core.limits.budget.WorkAccount;
 
 /**
  * Runs work that has no connection to pause within the work budget: lost connections, wills and delayed messages. A task runs at once if

@@ -2,8 +2,8 @@ package org.rmqtt.core.delivery;
 
 import java.util.Locale;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.routing.SharedGroup.Member;
 import org.rmqtt.core.routing.StickyAssignments;

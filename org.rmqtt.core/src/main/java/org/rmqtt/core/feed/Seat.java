@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import org.rmqtt.core.capacity.FullMarker;
+import org.rmqtt.core.limits.capacity.FullMarker;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Subscription;

@@ -3,7 +3,7 @@ package org.rmqtt.core.inbox;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
-import org.rmqtt.core.memory.StateBudget;
+import org.rmqtt.core.limits.memory.StateBudget;
 import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptProto;
 

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.delivery.MessageNumbers;
-import org.rmqtt.core.memory.StateBudget;
+import org.rmqtt.core.limits.memory.StateBudget;
 import org.rmqtt.wire.KeptProto;
 
 /**

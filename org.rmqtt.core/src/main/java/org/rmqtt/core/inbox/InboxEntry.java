@@ -11,7 +11,7 @@ import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.journal.PendingMessage;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;

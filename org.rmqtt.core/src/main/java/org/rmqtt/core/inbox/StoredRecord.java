@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.wire.CopyRecordProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;

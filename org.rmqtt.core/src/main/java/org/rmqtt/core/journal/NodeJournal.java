@@ -3,10 +3,10 @@ package org.rmqtt.core.journal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.journal.Journal;
-import org.rmqtt.core.capacity.Capacity;
-import org.rmqtt.core.capacity.ClusterCapacity;
-import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.limits.capacity.Capacity;
+import org.rmqtt.core.limits.capacity.ClusterCapacity;
+import org.rmqtt.core.limits.capacity.StoreUsage;
 
 /** Which journal this node has at present, and whether its inboxes are replicated. Thread-safe. */
 public final class NodeJournal {

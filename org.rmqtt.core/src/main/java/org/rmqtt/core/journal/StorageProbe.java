@@ -3,7 +3,7 @@ package org.rmqtt.core.journal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.limits.capacity.Capacity;
 
 /** Measures the capacity of this node's storage. A full journal differs from a failed one in that it still completes writes. Not thread-safe. */
 public final class StorageProbe {

@@ -2,8 +2,8 @@ package org.rmqtt.core.log;
 
 import java.io.IOException;
 import java.io.InputStream;
-import org.rmqtt.core.memory.StateWeight;
-import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.core.limits.memory.StateWeight;
+import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.wire.ClientRecordProto;

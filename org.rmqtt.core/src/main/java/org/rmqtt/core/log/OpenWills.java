@@ -10,9 +10,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.memory.Holder;
-import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Holder;
+import org.rmqtt.core.limits.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.state.Obligation;
 
 /**

@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.overload.FairQueue;
 import org.rmqtt.api.security.ClientInfo;
-import org.rmqtt.core.budget.WorkAccount;
+import org.rmqtt.core.limits.budget.WorkAccount;
 import org.rmqtt.state.CommandCost;
 
 /**

@@ -22,7 +22,7 @@ import org.rmqtt.api.cluster.CommandLog.Failure;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;

@@ -3,7 +3,7 @@ package org.rmqtt.core.loop;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.SoftReference;
 import java.util.function.BooleanSupplier;
-import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.core.limits.memory.StoreSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -2,7 +2,7 @@ package org.rmqtt.core.node;
 
 import java.util.Collection;
 import java.util.Set;
-import org.rmqtt.core.memory.PeerLimit;
+import org.rmqtt.core.limits.memory.PeerLimit;
 import org.rmqtt.state.Command.NodeRef;
 
 /** What the kernel may know about this node's place in a Raft cluster. Any thread. */

@@ -5,7 +5,7 @@ import java.util.List;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counters;
 
 /**

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.concurrent.ExecutorService;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
-import org.rmqtt.core.memory.Holder;
-import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.Holder;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 

@@ -17,7 +17,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.RecordSummary;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.Passage;
-import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

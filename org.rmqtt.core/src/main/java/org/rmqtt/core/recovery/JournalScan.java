@@ -13,7 +13,7 @@ import org.rmqtt.api.journal.SummaryVisitor;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.RecordSummary;
 import org.rmqtt.core.journal.JournalAttachment;
-import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package org.rmqtt.core.recovery;
 
-import org.rmqtt.core.memory.StateWeight;
-import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.core.limits.memory.StateWeight;
+import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.wire.KeptProto;
 
 /** Estimates the heap that a journal record needs once it is recovered. */

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.store.RetainStore;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 
 /** Mirrors the retained messages to the store of a plug-in, if there is one. Thread-safe; never call it under the lock. */
 public final class RetainStoreMirror {

@@ -10,7 +10,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.slf4j.Logger;

@@ -2,7 +2,7 @@ package org.rmqtt.core.retain;
 
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 
 /**
  * Decides whether a message fits the configured limits, the memory and the journal. Each check takes the slot that the message would

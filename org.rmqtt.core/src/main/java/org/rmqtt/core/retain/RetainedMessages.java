@@ -9,9 +9,9 @@ import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.topic.TopicIndex;
 import org.rmqtt.api.topic.TopicIndexes;
-import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 
 /**
  * The retained messages of a node, as publishers and subscribers use them. The index is in memory and is matched without a lock; a

@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceOwner.Data;
 import org.rmqtt.api.broker.SpaceView.Share;
-import org.rmqtt.core.capacity.StoreUsage;
-import org.rmqtt.core.space.OwnerTally;
-import org.rmqtt.core.space.Owners;
+import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.space.OwnerTally;
+import org.rmqtt.core.limits.space.Owners;
 
 /** Attributes retained messages to their publishers. Each method walks the whole index, so none may run on a loop. */
 public final class RetainedOwners {

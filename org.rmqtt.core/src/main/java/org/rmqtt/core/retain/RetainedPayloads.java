@@ -7,10 +7,10 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.capacity.StoreUsage;
-import org.rmqtt.core.memory.Holder;
-import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.memory.Holder;
+import org.rmqtt.core.limits.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.wire.codec.WireEntries;
 
 /**

@@ -3,8 +3,8 @@ package org.rmqtt.core.retain;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.memory.Weight;
-import org.rmqtt.core.space.Owners;
+import org.rmqtt.core.limits.memory.Weight;
+import org.rmqtt.core.limits.space.Owners;
 
 /**
  * A topic's entry in the index of retained messages: all that is needed to match, expire, replicate and find its message without

@@ -10,8 +10,8 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.topic.TopicIndex;
 import org.rmqtt.api.topic.TopicIndexes;
-import org.rmqtt.core.memory.Holder;
-import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.Holder;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.topic.DirectTopics;
 
 /** The index of retained messages by topic, charged to the memory budget. Reads take no lock; the caller serializes writes. */

@@ -3,7 +3,7 @@ package org.rmqtt.core.routing;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.rmqtt.api.topic.TopicIndexes;
-import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.state.BrokerState;
 
 /** The routing table of now: it is exchanged as a whole when the log is, or when a snapshot takes the state's place. */

@@ -7,9 +7,9 @@ import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
-import org.rmqtt.core.capacity.Capacity;
-import org.rmqtt.core.capacity.ReportedCapacity;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.limits.capacity.Capacity;
+import org.rmqtt.core.limits.capacity.ReportedCapacity;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;
 

@@ -14,7 +14,7 @@ import org.rmqtt.core.inbox.EvictedQueue;
 import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.Portion;
-import org.rmqtt.core.memory.LoopMemory;
+import org.rmqtt.core.limits.memory.LoopMemory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

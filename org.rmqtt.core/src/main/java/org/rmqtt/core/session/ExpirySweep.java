@@ -10,7 +10,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.EvictedQueue;
 import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.journal.Portion;
-import org.rmqtt.core.memory.LoopMemory;
+import org.rmqtt.core.limits.memory.LoopMemory;
 
 /**
  * Drops expired messages from anywhere in a queue, first in memory and then in the journal. A pass runs in short steps, and only if a message may

@@ -3,7 +3,7 @@ package org.rmqtt.core.session;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.inbox.InboxEntry;
-import org.rmqtt.core.memory.LoopMemory;
+import org.rmqtt.core.limits.memory.LoopMemory;
 import org.rmqtt.core.routing.Share;
 
 /** One message on its way to the client with the packet identifier that it holds. */

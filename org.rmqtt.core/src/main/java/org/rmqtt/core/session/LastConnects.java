@@ -10,7 +10,7 @@ import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.security.ClientInfo;
-import org.rmqtt.core.space.Owners;
+import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.LastConnect;

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.memory.LoopMemory;
-import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.LoopMemory;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**

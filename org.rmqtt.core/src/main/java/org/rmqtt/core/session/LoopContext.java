@@ -5,15 +5,15 @@ import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.capacity.Rejection;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.LoopInboxes;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.limits.capacity.Rejection;
+import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainRefusal;
-import org.rmqtt.core.space.Owners;
 
 /** What the sessions and connections of one loop share. Confined to the loop. */
 public final class LoopContext {

@@ -4,7 +4,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantQuota;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.retain.RetainedUsage;

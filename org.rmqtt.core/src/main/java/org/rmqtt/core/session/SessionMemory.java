@@ -2,11 +2,11 @@ package org.rmqtt.core.session;
 
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.memory.LoopMemory;
+import org.rmqtt.core.limits.memory.LoopMemory;
 
 /**
  * How much of the heap the messages of one session take. It may hold as much as is free for others, see {@link
- * org.rmqtt.core.memory.MemoryBudget}. Confined to the session's loop.
+ * org.rmqtt.core.limits.memory.MemoryBudget}. Confined to the session's loop.
  */
 final class SessionMemory {
     /** From this size on a message of QoS 0 counts as long as the connection has not taken it. */

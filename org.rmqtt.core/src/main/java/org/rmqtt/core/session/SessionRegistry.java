@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.tenant.Tenant;
-import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.limits.memory.StateWeight;
 
 /** The sessions of this node by client id. Any thread. */
 public final class SessionRegistry {

@@ -2,12 +2,12 @@ package org.rmqtt.core.session;
 
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.limits.throttle.ThrottledClients;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.throttle.ThrottledClients;
 import org.rmqtt.state.Command.NodeRef;
 
 /**

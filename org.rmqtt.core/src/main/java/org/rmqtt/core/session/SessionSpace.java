@@ -2,13 +2,13 @@ package org.rmqtt.core.session;
 
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.SpaceView.Store;
-import org.rmqtt.core.capacity.ClusterCapacity;
-import org.rmqtt.core.capacity.StoreUsage;
 import org.rmqtt.core.journal.NodeJournal;
-import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.limits.capacity.ClusterCapacity;
+import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.StateWeight;
+import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.routing.RoutingTable;
-import org.rmqtt.core.space.Owners;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InboxPlace;
 

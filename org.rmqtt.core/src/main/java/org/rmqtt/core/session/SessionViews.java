@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.budget.Steps;
-import org.rmqtt.core.budget.WorkAccount;
+import org.rmqtt.core.limits.budget.Steps;
+import org.rmqtt.core.limits.budget.WorkAccount;
 
 /**
  * Looks into sessions from other threads: each is read on its own loop, a thousand at a time and within the work budget, so that neither a loop nor

@@ -5,12 +5,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.capacity.Capacity;
-import org.rmqtt.core.capacity.ReportedCapacity;
-import org.rmqtt.core.capacity.Resource;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.journal.PendingMessage;
+import org.rmqtt.core.limits.capacity.Capacity;
+import org.rmqtt.core.limits.capacity.ReportedCapacity;
+import org.rmqtt.core.limits.capacity.Resource;
 
 /**
  * Keeps the messages of shared groups away from a session whose queue is full. It marks the session as full, so that all loops and nodes

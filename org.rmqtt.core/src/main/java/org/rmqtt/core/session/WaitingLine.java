@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.memory.LoopMemory;
+import org.rmqtt.core.limits.memory.LoopMemory;
 
 /**
  * A part of a {@link ClientQueue} that is in memory, which counts it. It is a ring buffer in which a message that is removed

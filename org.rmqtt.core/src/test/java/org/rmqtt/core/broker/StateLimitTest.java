@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.env.SeededEnvironment;
-import org.rmqtt.core.memory.StateBudget;
+import org.rmqtt.core.limits.memory.StateBudget;
 import org.rmqtt.core.recovery.MemoryJournal;
 
 /** A node at its memory limit for client state. */

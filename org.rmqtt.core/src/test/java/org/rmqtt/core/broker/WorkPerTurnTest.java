@@ -22,7 +22,7 @@ import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.throttle.ThrottleReason;
-import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.limits.budget.Steps;
 
 /** No client can make a loop do more than a few rounds of work in one turn, and yielding changes no order. */
 class WorkPerTurnTest {

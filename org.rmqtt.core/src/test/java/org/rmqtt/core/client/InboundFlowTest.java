@@ -32,7 +32,7 @@ import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.broker.SteppedClient;
 import org.rmqtt.core.broker.SteppedNode;
-import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.limits.budget.Steps;
 
 /** Backpressure holds a client's packets in order, and loses none that only a budget or a rate limit has delayed. */
 class InboundFlowTest {

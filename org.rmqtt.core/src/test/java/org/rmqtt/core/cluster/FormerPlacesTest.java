@@ -7,7 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.core.peer.MovedClient;
+import org.rmqtt.core.cluster.peer.MovedClient;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;

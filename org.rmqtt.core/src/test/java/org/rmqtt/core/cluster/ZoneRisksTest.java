@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.ZoneReport;
 import org.rmqtt.api.cluster.LogStatus.Member;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.state.Zones;
 
 /** Six nodes in three zones, of which 1, 2 and 3 vote. */

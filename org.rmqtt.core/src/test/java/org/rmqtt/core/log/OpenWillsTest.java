@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.limits.memory.Holder;
+import org.rmqtt.core.limits.memory.MemoryBudget;
+import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.loop.SystemEnvironment;
-import org.rmqtt.core.memory.Holder;
-import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.Weight;
 import org.rmqtt.state.Obligation;
 
 class OpenWillsTest {

@@ -20,9 +20,9 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.DelayedRecord;
 import org.rmqtt.core.journal.Passage;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.SystemEnvironment;
-import org.rmqtt.core.memory.MemoryBudget;
 
 class PersistentDelayedTest {
     private final NettyLoops loops = new NettyLoops(1, "nio");

@@ -17,8 +17,8 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.api.topic.TopicIndex;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.loop.SystemEnvironment;
-import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.test.support.Seeds;
 import org.rmqtt.topic.tree.TopicTrees;
 

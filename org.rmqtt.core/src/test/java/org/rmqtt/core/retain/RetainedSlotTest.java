@@ -7,8 +7,8 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.loop.SystemEnvironment;
-import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.topic.tree.TopicTrees;
 
 class RetainedSlotTest {

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.world.Limits;
 import org.rmqtt.simulator.world.SimCluster;

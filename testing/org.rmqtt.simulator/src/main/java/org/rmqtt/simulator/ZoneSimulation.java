@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.rmqtt.api.broker.ZoneReport;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.ClusterSettings;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.Limits;

@@ -7,8 +7,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.replication.ReplicaSet;
-import org.rmqtt.core.replication.ReplicaStore;
+import org.rmqtt.core.cluster.replication.ReplicaSet;
+import org.rmqtt.core.cluster.replication.ReplicaStore;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.state.InboxPlace;
 

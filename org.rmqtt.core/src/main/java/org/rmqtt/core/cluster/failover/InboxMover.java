@@ -19,33 +19,33 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.cluster.flow.TransferRate;
+import org.rmqtt.core.cluster.peer.PeerHub;
+import org.rmqtt.core.cluster.peer.PeerProgress;
+import org.rmqtt.core.cluster.peer.QueuedMessages;
+import org.rmqtt.core.cluster.replication.BackfillScheduler;
+import org.rmqtt.core.cluster.replication.BackfillServer;
+import org.rmqtt.core.cluster.replication.LoopReplicator;
+import org.rmqtt.core.cluster.replication.Placement;
+import org.rmqtt.core.cluster.replication.ReplicaJournal;
+import org.rmqtt.core.cluster.replication.ReplicaPlacement;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaSet;
+import org.rmqtt.core.cluster.replication.ReplicaStore;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.flow.TransferRate;
 import org.rmqtt.core.inbox.InboxLoader;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.MemoryQuota;
 import org.rmqtt.core.inbox.Owner;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.limits.capacity.ClusterCapacity;
+import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.log.LogSwitch;
-import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.node.SessionMover;
 import org.rmqtt.core.node.StateInstaller;
-import org.rmqtt.core.peer.PeerHub;
-import org.rmqtt.core.peer.PeerProgress;
-import org.rmqtt.core.peer.QueuedMessages;
-import org.rmqtt.core.replication.BackfillScheduler;
-import org.rmqtt.core.replication.BackfillServer;
-import org.rmqtt.core.replication.LoopReplicator;
-import org.rmqtt.core.replication.Placement;
-import org.rmqtt.core.replication.ReplicaJournal;
-import org.rmqtt.core.replication.ReplicaPlacement;
-import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.core.replication.ReplicaSet;
-import org.rmqtt.core.replication.ReplicaStore;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.Inboxes;
@@ -711,7 +711,7 @@ public final class InboxMover implements StateObserver, Inboxes, SessionMover {
 
     // ---- what other nodes say
 
-    /** See {@link org.rmqtt.core.peer.PeerItems#onCopies}. */
+    /** See {@link org.rmqtt.core.cluster.peer.PeerItems#onCopies}. */
     public void onCopies(CopiesProto changes, Runnable applied) {
         List<Long> waiting = null;
         for (CopyChangeProto change : changes.getChangesList()) {

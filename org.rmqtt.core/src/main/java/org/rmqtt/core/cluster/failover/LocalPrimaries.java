@@ -4,9 +4,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.core.replication.PrimaryInboxes;
-import org.rmqtt.core.replication.Replica;
-import org.rmqtt.core.replication.ReplicaSet;
+import org.rmqtt.core.cluster.replication.PrimaryInboxes;
+import org.rmqtt.core.cluster.replication.Replica;
+import org.rmqtt.core.cluster.replication.ReplicaSet;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 

@@ -1,8 +1,8 @@
 package org.rmqtt.core.cluster.failover;
 
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.peer.PeerProgress;
-import org.rmqtt.core.replication.BackfillLink;
+import org.rmqtt.core.cluster.peer.PeerProgress;
+import org.rmqtt.core.cluster.replication.BackfillLink;
 import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.BackfillProto;
 

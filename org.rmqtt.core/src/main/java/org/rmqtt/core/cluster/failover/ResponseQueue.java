@@ -9,9 +9,9 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.flow.BulkWindow;
-import org.rmqtt.core.peer.LaneSet;
-import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.cluster.flow.BulkWindow;
+import org.rmqtt.core.cluster.peer.LaneSet;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.ItemProto;
 

@@ -3,6 +3,7 @@ package org.rmqtt.itest.arch;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -39,6 +40,10 @@ import org.rmqtt.test.support.SourceTree;
 /** The shape of the code: no package cycles, imports in one direction, Netty where it belongs, a core that can be simulated. */
 @Tag("long")
 class ArchitectureIT {
+    private static final String CLUSTER = "org.rmqtt.core.cluster..";
+    private static final String BROKER = "org.rmqtt.core.broker";
+    private static final String BROADCAST = "org.rmqtt.core.broadcast";
+
     /** The main classes of every module. */
     private static final JavaClasses ALL = importModules();
 
@@ -154,15 +159,57 @@ class ArchitectureIT {
                 .check(ALL);
     }
 
+    @Test
+    void theKernelDoesNotKnowTheCluster() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(CLUSTER, BROKER, BROADCAST, "org.rmqtt.simulator..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(CLUSTER, BROADCAST)
+                .check(ALL);
+    }
+
+    /** Its own helpers get what they use instead. */
+    @Test
+    void onlyBrokerAndBroadcastHoldACluster() {
+        String cluster = "org.rmqtt.core.cluster.Cluster";
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(BROKER, BROADCAST, "org.rmqtt.simulator..")
+                .and()
+                .doNotHaveFullyQualifiedName(cluster)
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName(cluster)
+                .check(ALL);
+        fields().that().areDeclaredIn(cluster).should().bePrivate().check(ALL);
+    }
+
+    @Test
+    void theDiagramOfKernelAndClusterNamesEachPackageOfTheCore() throws IOException {
+        String page = Files.readString(SourceTree.root().resolve("ARCHITECTURE.md"));
+        String diagram = page.substring(page.indexOf("## Kernel and cluster")).split("```", -1)[1];
+
+        assertThat(diagram.split("[^a-z/]+", -1))
+                .containsAll(ALL.stream()
+                        .filter(type -> !type.getSimpleName().equals("package-info"))
+                        .map(JavaClass::getPackageName)
+                        .filter(name -> name.startsWith("org.rmqtt.core."))
+                        .map(name -> name.substring("org.rmqtt.core.".length()).replace('.', '/'))
+                        .distinct()
+                        .toList());
+    }
+
     /** An inbox works without a cluster, and replication without sessions. */
     @ParameterizedTest
     @CsvSource({
         "env, env",
         "topic, topic",
-        "capacity, env|capacity",
-        "journal, env|capacity|journal",
-        "inbox, env|journal|memory|metrics|routing|delivery|inbox",
-        "replication, env|capacity|flow|journal|memory|log|inbox|replication"
+        "limits.capacity, env|limits.capacity",
+        "journal, env|limits.capacity|journal",
+        "inbox, env|journal|limits.memory|metrics|routing|delivery|inbox",
+        "cluster.replication, env|limits.capacity|cluster.flow|journal|limits.memory|log|inbox|cluster.replication"
     })
     void packagesDependOnLowerOnesOnly(String name, String allowed) {
         noClasses()

@@ -1,7 +1,7 @@
 package org.rmqtt.simulator.world;
 
 import java.util.List;
-import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.core.cluster.peer.PeerSettings;
 import org.rmqtt.simulator.kernel.Dice;
 
 /**

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
-import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.kernel.SimLoop;

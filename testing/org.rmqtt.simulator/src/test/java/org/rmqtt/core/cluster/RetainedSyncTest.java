@@ -13,7 +13,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.broker.Broker;
-import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedReplica;
 import org.rmqtt.simulator.kernel.SimProcess;

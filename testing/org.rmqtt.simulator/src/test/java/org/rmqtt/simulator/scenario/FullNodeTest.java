@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;

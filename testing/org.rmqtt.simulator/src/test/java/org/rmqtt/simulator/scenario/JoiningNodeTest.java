@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.ClusterSettings;
-import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;

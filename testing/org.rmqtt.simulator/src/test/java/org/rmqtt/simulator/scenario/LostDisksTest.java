@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimDisk;

@@ -12,7 +12,7 @@ import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.ClusterSettings;
-import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.core.cluster.peer.PeerSettings;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;

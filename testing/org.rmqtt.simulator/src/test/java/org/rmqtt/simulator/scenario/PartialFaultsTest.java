@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.ClusterSettings;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;

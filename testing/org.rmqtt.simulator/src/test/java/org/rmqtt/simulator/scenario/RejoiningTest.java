@@ -9,7 +9,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;

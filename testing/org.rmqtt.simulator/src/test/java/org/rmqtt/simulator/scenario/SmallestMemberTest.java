@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.core.memory.StateBudget;
+import org.rmqtt.core.limits.memory.StateBudget;
 
 /** Every node holds the whole state, so the member with the least memory limits it. */
 class SmallestMemberTest extends ScriptedScenario {

@@ -15,7 +15,7 @@ import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmSource.Condition;
-import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimClient;

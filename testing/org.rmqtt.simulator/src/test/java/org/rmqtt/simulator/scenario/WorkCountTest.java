@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;

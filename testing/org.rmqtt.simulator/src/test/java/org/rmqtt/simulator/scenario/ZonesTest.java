@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.ZoneReport;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.replication.ReplicaPlacement;
+import org.rmqtt.core.cluster.replication.ReplicaPlacement;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.state.Command;

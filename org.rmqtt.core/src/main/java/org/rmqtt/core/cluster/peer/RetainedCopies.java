@@ -1,0 +1,118 @@
+package org.rmqtt.core.cluster.peer;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedReplica;
+import org.rmqtt.core.retain.RetainedReplica.Copy;
+import org.rmqtt.wire.RetainedOfferProto;
+import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.codec.WireMessages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Retained messages as they go between nodes. Any thread. */
+public final class RetainedCopies {
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.peer.RetainedCopies");
+    private static final long MAX_AHEAD_MILLIS = 60_000;
+    private static final int COUNTER_BITS = 16;
+
+    private final Environment env;
+    private final RetainedMessages retained;
+    private final Counters counters;
+    private final AtomicLong deferred = new AtomicLong();
+
+    /** Those of this node. */
+    public RetainedCopies(Environment env, RetainedMessages retained, Counters counters) {
+        this.env = env;
+        this.retained = retained;
+        this.counters = counters;
+    }
+
+    /** A topic as it is now, for other nodes; null if {@link RetainedReplica#copy} is. */
+    public RetainedProto current(String topic, Message known) {
+        Copy copy = retained.replica().copy(topic, known);
+        return copy == null ? null : encode(copy);
+    }
+
+    /** Whether this node wants the message of an offer. One from the future is wanted, so that {@link #merge} reports it. */
+    public boolean wants(RetainedOfferProto offer) {
+        return isTooFarAhead(offer.getVersionTime())
+                || retained.replica()
+                        .wants(new RetainedReplica.Offer(
+                                offer.getTopic(),
+                                offer.getVersionTime(),
+                                offer.getVersionNode(),
+                                offer.getNumber(),
+                                offer.getCreatedMillis(),
+                                offer.getWeight()));
+    }
+
+    /** An offer for other nodes. */
+    public static RetainedOfferProto encode(RetainedReplica.Offer offer) {
+        return RetainedOfferProto.newBuilder()
+                .setTopic(offer.topic())
+                .setVersionTime(offer.versionTime())
+                .setVersionNode(offer.versionNode())
+                .setNumber(offer.number())
+                .setCreatedMillis(offer.createdMillis())
+                .setWeight(offer.weight())
+                .build();
+    }
+
+    private boolean isTooFarAhead(long versionTime) {
+        return (versionTime >>> COUNTER_BITS) > env.currentTimeMillis() + MAX_AHEAD_MILLIS;
+    }
+
+    /** A topic for other nodes. */
+    public static RetainedProto encode(Copy copy) {
+        RetainedProto.Builder proto = RetainedProto.newBuilder()
+                .setTopic(copy.topic())
+                .setVersionTime(copy.versionTime())
+                .setVersionNode(copy.versionNode());
+        if (copy.message() != null) {
+            proto.setMessage(WireMessages.encode(copy.message()));
+        }
+        return proto.build();
+    }
+
+    /** See {@link PeerItems#retainedDeferred}. */
+    public long deferred() {
+        return deferred.get();
+    }
+
+    /** Takes in a change of another node; {@code taken} gets its message if that is retained from now on. */
+    public void merge(RetainedProto proto, Consumer<Message> taken) {
+        if (isTooFarAhead(proto.getVersionTime())) {
+            counters.add(Counter.RETAINED_TOO_FAR_AHEAD);
+            deferred.incrementAndGet();
+            LOG.warn(
+                    "Rejected the retained message for {} from node {}: that node's clock is more than a minute ahead",
+                    proto.getTopic(),
+                    proto.getVersionNode());
+            return;
+        }
+        try {
+            Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
+            Copy copy = new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode());
+            RetainedReplica.Merged merged =
+                    retained.replica().merge(copy, message != null && Ticket.isNeededFor(message));
+            if (merged == RetainedReplica.Merged.DEFERRED) {
+                deferred.incrementAndGet();
+            } else if (merged == RetainedReplica.Merged.TAKEN) {
+                counters.add(Counter.RETAINED_REPLICATED);
+                if (message != null) {
+                    taken.accept(message);
+                }
+            }
+        } catch (InvalidProtocolBufferException e) {
+            LOG.error("Cannot parse the retained message for {}: {}", proto.getTopic(), e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Replicates inboxes from their primary to followers, and chooses the followers. */
+package org.rmqtt.core.cluster.replication;

@@ -1,2 +1,0 @@
-/** Flow control between nodes: loss detection, timeouts that respect progress, and the pacing of bulk transfers. */
-package org.rmqtt.core.flow;

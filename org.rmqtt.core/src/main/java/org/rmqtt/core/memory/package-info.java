@@ -1,2 +1,0 @@
-/** The heap budgets of messages and of client state. */
-package org.rmqtt.core.memory;

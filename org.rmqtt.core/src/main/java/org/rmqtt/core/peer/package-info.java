@@ -1,2 +1,0 @@
-/** The lanes between the loops of two nodes: frames, acknowledgements, and routing again what a node has not taken. */
-package org.rmqtt.core.peer;

@@ -1,2 +1,0 @@
-/** Replicates inboxes from their primary to followers, and chooses the followers. */
-package org.rmqtt.core.replication;

@@ -1,2 +1,0 @@
-/** Records and logs which clients are throttled. It throttles nothing itself. */
-package org.rmqtt.core.throttle;
