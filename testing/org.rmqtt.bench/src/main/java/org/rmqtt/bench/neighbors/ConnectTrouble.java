@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLEngine;
+import org.rmqtt.bench.load.Device;
 import org.rmqtt.bench.load.Packets;
 
 /** Troublemakers that load the acceptor, the handshake slots and authentication. */

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLEngine;
 import org.rmqtt.bench.cluster.BenchNode;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
 import org.rmqtt.bench.load.Packets;
 
 /**

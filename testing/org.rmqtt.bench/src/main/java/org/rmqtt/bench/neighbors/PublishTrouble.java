@@ -3,6 +3,8 @@ package org.rmqtt.bench.neighbors;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
 import org.rmqtt.bench.load.Packets;
 
 /** Troublemakers that load the event loops, the lanes between nodes, the memory and the disk. */

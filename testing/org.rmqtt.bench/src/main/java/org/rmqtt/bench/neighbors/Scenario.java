@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
 import org.rmqtt.bench.load.Packets;
 
 /** What a troublemaker works with: the brokers, its connections, and the count of what it got done. */

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
 import org.rmqtt.bench.load.Packets;
 
 /** Troublemakers that load the command log, the applier, the routing table and the index of retained messages. */

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.bench.cluster.BenchCluster;
 import org.rmqtt.bench.cluster.BenchNode;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
 import org.rmqtt.bench.load.Packets;
 import org.rmqtt.bench.load.ProcessFolders;
 

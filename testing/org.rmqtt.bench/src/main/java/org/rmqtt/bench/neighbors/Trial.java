@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.rmqtt.bench.load.Fleet;
 
 /** Runs one troublemaker beside the well-behaved clients. */
 final class Trial {

@@ -1,4 +1,4 @@
-package org.rmqtt.bench.neighbors;
+package org.rmqtt.bench.load;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * {@link #close}.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // An I/O error closes the channel, which fails its requests.
-final class Fleet implements AutoCloseable {
+public final class Fleet implements AutoCloseable {
     private static final int SETUP_TIMEOUT_SECONDS = 60;
 
     /** Requests in flight during set-up; below the in-flight window and the listen backlog of each broker. */
@@ -42,7 +42,7 @@ final class Fleet implements AutoCloseable {
     private final Bootstrap bootstrap;
     private boolean isClosed;
 
-    Fleet(String sourceAddress) {
+    public Fleet(String sourceAddress) {
         bootstrap = new Bootstrap()
                 .group(group)
                 .channel(NioSocketChannel.class)
@@ -51,12 +51,12 @@ final class Fleet implements AutoCloseable {
     }
 
     /** Sets the size of the receive buffer of the sockets that are opened from now on. */
-    void receiveBuffer(int bytes) {
+    public void receiveBuffer(int bytes) {
         bootstrap.option(ChannelOption.SO_RCVBUF, bytes);
     }
 
     /** Opens a socket, and sends nothing. */
-    CompletableFuture<Device> open(int port) {
+    public CompletableFuture<Device> open(int port) {
         CompletableFuture<Device> opened = new CompletableFuture<>();
         if (isClosed) {
             return opened;
@@ -78,12 +78,12 @@ final class Fleet implements AutoCloseable {
         return opened;
     }
 
-    CompletableFuture<Device> connect(int port, byte[] packet) {
+    public CompletableFuture<Device> connect(int port, byte[] packet) {
         return open(port).thenCompose(device -> device.connect(packet));
     }
 
     /** Opens a socket for the action, and another one each time that it has closed. */
-    void reconnectForever(int port, int pauseMillis, Consumer<Device> action) {
+    public void reconnectForever(int port, int pauseMillis, Consumer<Device> action) {
         Runnable again = () -> schedule(pauseMillis, () -> reconnectForever(port, pauseMillis, action));
         open(port).whenComplete((device, failure) -> {
             if (failure == null) {
@@ -95,20 +95,20 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    void execute(Runnable task) {
+    public void execute(Runnable task) {
         loop.submit(task).syncUninterruptibly();
     }
 
-    void schedule(int millis, Runnable task) {
+    public void schedule(int millis, Runnable task) {
         loop.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
-    void every(int millis, Runnable task) {
+    public void every(int millis, Runnable task) {
         loop.scheduleAtFixedRate(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Starts a request on the loop, and waits for its result. */
-    <T> T await(Supplier<CompletableFuture<T>> request) throws IOException {
+    public <T> T await(Supplier<CompletableFuture<T>> request) throws IOException {
         try {
             return CompletableFuture.supplyAsync(request, loop)
                     .thenCompose(reply -> reply)
@@ -120,7 +120,7 @@ final class Fleet implements AutoCloseable {
     }
 
     /** The same for the requests 0 to {@code count - 1}. */
-    List<Device> awaitAll(int count, IntFunction<CompletableFuture<Device>> request) throws IOException {
+    public List<Device> awaitAll(int count, IntFunction<CompletableFuture<Device>> request) throws IOException {
         return await(() -> {
             List<CompletableFuture<Device>> replies = new ArrayList<>();
             IntStream.range(0, count)

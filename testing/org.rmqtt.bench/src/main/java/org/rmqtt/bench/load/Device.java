@@ -1,4 +1,4 @@
-package org.rmqtt.bench.neighbors;
+package org.rmqtt.bench.load;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -17,11 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
-import org.rmqtt.bench.load.Packets;
 
 /** One MQTT connection. It acknowledges what it receives, and allocates nothing per packet. Confined to its fleet's loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // An I/O error closes the channel, which fails its requests.
-final class Device extends ByteToMessageDecoder {
+public final class Device extends ByteToMessageDecoder {
     /** CONNECT has no packet identifier, and no other request has this one. */
     private static final int CONNECT_ID = 0;
 
@@ -35,12 +34,12 @@ final class Device extends ByteToMessageDecoder {
         this.channel = channel;
     }
 
-    Channel channel() {
+    public Channel channel() {
         return channel;
     }
 
     /** Runs the action for each packet of a type, unless the packet is a refusal. */
-    void onPacket(int type, Runnable action) {
+    public void onPacket(int type, Runnable action) {
         packetListener = received -> {
             if (received == type) {
                 action.run();
@@ -49,12 +48,12 @@ final class Device extends ByteToMessageDecoder {
     }
 
     /** Passes on the payload of each message that consists of one {@code long}. */
-    void onMessage(LongConsumer listener) {
+    public void onMessage(LongConsumer listener) {
         messageListener = listener;
     }
 
     /** From now on, passes on the received bytes instead of decoding them. */
-    void onBytes(Consumer<ByteBuf> listener) {
+    public void onBytes(Consumer<ByteBuf> listener) {
         channel.pipeline().addFirst(new SimpleChannelInboundHandler<ByteBuf>() {
             @Override
             protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
@@ -63,19 +62,19 @@ final class Device extends ByteToMessageDecoder {
         });
     }
 
-    CompletableFuture<Device> connect(byte[] packet) {
+    public CompletableFuture<Device> connect(byte[] packet) {
         return request(CONNECT_ID, packet);
     }
 
-    CompletableFuture<Device> subscribe(int qos, List<String> filters) {
+    public CompletableFuture<Device> subscribe(int qos, List<String> filters) {
         return request(id -> Packets.subscribe(id, qos, filters));
     }
 
-    CompletableFuture<Device> unsubscribe(String filter) {
+    public CompletableFuture<Device> unsubscribe(String filter) {
         return request(id -> Packets.unsubscribe(id, filter));
     }
 
-    CompletableFuture<Device> publish(String topic, boolean retain, byte[] payload) {
+    public CompletableFuture<Device> publish(String topic, boolean retain, byte[] payload) {
         return request(id -> Packets.publish(id, Packets.QOS_1 | (retain ? Packets.RETAIN : 0), topic, payload));
     }
 
@@ -94,16 +93,16 @@ final class Device extends ByteToMessageDecoder {
         return reply;
     }
 
-    void send(byte[] packets) {
+    public void send(byte[] packets) {
         channel.writeAndFlush(Unpooled.wrappedBuffer(packets));
     }
 
     /** Sends the packets over and over, as fast as the broker reads them, until the connection closes. */
-    void flood(byte[] packets) {
+    public void flood(byte[] packets) {
         flood(packets, Integer.MAX_VALUE);
     }
 
-    void flood(byte[] packets, int repetitions) {
+    public void flood(byte[] packets, int repetitions) {
         repeat(channel.alloc().directBuffer(packets.length).writeBytes(packets), repetitions);
     }
 
@@ -118,7 +117,7 @@ final class Device extends ByteToMessageDecoder {
         });
     }
 
-    void disconnect() {
+    public void disconnect() {
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, -1);
             send(Packets.disconnect());
@@ -127,7 +126,7 @@ final class Device extends ByteToMessageDecoder {
     }
 
     /** Resets the connection, which leaves no socket in TIME_WAIT. */
-    void abort() {
+    public void abort() {
         channel.close();
     }
 
