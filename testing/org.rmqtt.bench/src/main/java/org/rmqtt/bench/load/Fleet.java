@@ -13,21 +13,26 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NetUtil;
+import io.netty.util.ResourceLeakDetector;
+import io.netty.util.internal.logging.InternalLoggerFactory;
+import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Connections from one loopback address, on their own event loop. Other threads call only {@link #await}, {@link #awaitAll}, {@link #execute} and
- * {@link #close}.
+ * Loopback connections on their own event loop. Other threads call only {@link #start}, {@link #execute}, {@link #close} and the
+ * {@code await} methods.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // An I/O error closes the channel, which fails its requests.
 public final class Fleet implements AutoCloseable {
@@ -36,18 +41,30 @@ public final class Fleet implements AutoCloseable {
     /** Requests in flight during set-up; below the in-flight window and the listen backlog of each broker. */
     private static final int SETUP_WINDOW = 50;
 
+    private static final int READ_TIMEOUT_MILLIS = 60_000;
+
+    static {
+        // Logback has no configuration here, and would print Netty's debug messages among the results.
+        InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
+    }
+
     private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop loop = group.next();
     private final ChannelGroup channels = new DefaultChannelGroup(loop);
-    private final Bootstrap bootstrap;
+    private final Bootstrap bootstrap = new Bootstrap().group(group).channel(NioSocketChannel.class);
+    private final boolean hasReadTimeout;
     private boolean isClosed;
 
+    /** Ordinary clients: they close their connections normally, and have a {@link Device#timeout} of 60 s. */
+    public Fleet() {
+        hasReadTimeout = true;
+    }
+
+    /** Clients from one address. They have no timeout, and reset their connections, which leaves no socket in TIME_WAIT. */
     public Fleet(String sourceAddress) {
-        bootstrap = new Bootstrap()
-                .group(group)
-                .channel(NioSocketChannel.class)
-                .localAddress(sourceAddress, 0)
-                .option(ChannelOption.SO_LINGER, 0);
+        hasReadTimeout = false;
+        bootstrap.localAddress(sourceAddress, 0).option(ChannelOption.SO_LINGER, 0);
     }
 
     /** Sets the size of the receive buffer of the sockets that are opened from now on. */
@@ -70,7 +87,7 @@ public final class Fleet implements AutoCloseable {
             if (result.isSuccess()) {
                 Device device = new Device(channel);
                 channel.pipeline().addLast(device);
-                opened.complete(device);
+                opened.complete(hasReadTimeout ? device.timeout(READ_TIMEOUT_MILLIS) : device);
             } else {
                 opened.completeExceptionally(result.cause());
             }
@@ -80,6 +97,24 @@ public final class Fleet implements AutoCloseable {
 
     public CompletableFuture<Device> connect(int port, byte[] packet) {
         return open(port).thenCompose(device -> device.connect(packet));
+    }
+
+    /** Opens a socket for the action, and closes it as soon as the action has succeeded or failed. */
+    public <T> CompletableFuture<T> withSocket(int port, Function<Device, CompletableFuture<T>> action) {
+        return open(port).thenCompose(device -> action.apply(device).whenComplete((result, failure) -> device.abort()));
+    }
+
+    /** Runs the attempts 0, 1, 2 and so on until one succeeds. Retries only after an I/O error, and while the condition holds. */
+    public <T> CompletableFuture<T> retry(
+            int pauseMillis, BooleanSupplier condition, LongFunction<CompletableFuture<T>> attempt) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        LongFunction<CompletableFuture<?>> step = i -> attempt.apply(i)
+                .thenAccept(result::complete)
+                .exceptionallyCompose(
+                        failure -> Requests.cause(failure) instanceof IOException && condition.getAsBoolean()
+                                ? delay(pauseMillis)
+                                : CompletableFuture.failedFuture(failure));
+        return Requests.repeat(i -> !result.isDone(), step).thenCompose(done -> result);
     }
 
     /** Opens a socket for the action, and another one each time that it has closed. */
@@ -103,20 +138,30 @@ public final class Fleet implements AutoCloseable {
         loop.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
+    /** Completes on the loop after the delay. */
+    public CompletableFuture<Void> delay(int millis) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        schedule(millis, () -> elapsed.complete(null));
+        return elapsed;
+    }
+
     public void every(int millis, Runnable task) {
         loop.scheduleAtFixedRate(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Starts a request on the loop, and waits for its result. */
+    /** Starts a request on the loop. */
+    public <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> request) {
+        return CompletableFuture.supplyAsync(request, loop).thenCompose(reply -> reply);
+    }
+
+    /** Starts a request on the loop, and waits for as long as it takes. Only the timeouts of its devices limit that. */
+    public <T> T awaitWithoutDeadline(Supplier<CompletableFuture<T>> request) throws IOException {
+        return Requests.join(start(request));
+    }
+
+    /** Starts a request on the loop, and waits up to 60 s for its result. */
     public <T> T await(Supplier<CompletableFuture<T>> request) throws IOException {
-        try {
-            return CompletableFuture.supplyAsync(request, loop)
-                    .thenCompose(reply -> reply)
-                    .orTimeout(SETUP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            throw new IOException("request failed: " + e.getCause(), e);
-        }
+        return Requests.join(start(request).orTimeout(SETUP_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 
     /** The same for the requests 0 to {@code count - 1}. */
@@ -134,7 +179,7 @@ public final class Fleet implements AutoCloseable {
         });
     }
 
-    /** Resets all connections at once. */
+    /** Closes all connections at once. */
     @Override
     public void close() {
         execute(() -> {
