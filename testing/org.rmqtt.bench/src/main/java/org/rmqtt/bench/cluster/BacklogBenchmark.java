@@ -11,6 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.bench.load.BrokerCpu;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
+import org.rmqtt.bench.load.Requests;
 
 /**
  * Measures how long a client and its publisher wait when the client's session moves or fails over: first with nothing queued, then
@@ -19,29 +23,31 @@ import org.rmqtt.bench.load.BrokerCpu;
 final class BacklogBenchmark {
     private static final int MESSAGE_BYTES = 10_000;
     private static final int WINDOW = 200;
-    private static final long PROBE_MILLIS = 20;
+    private static final int PROBE_MILLIS = 20;
     /** The publisher is watched for so long after a step. */
     private static final long WATCH_MILLIS = 3000;
 
     private static final String CLIENT = "backlog";
 
     private final BenchCluster cluster;
+    private final Fleet fleet;
     private final long megabytes;
     private final AtomicLong worstNanos = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private volatile boolean isProbing;
     private long published;
+    private long received;
 
-    BacklogBenchmark(BenchCluster cluster, long megabytes) {
+    BacklogBenchmark(BenchCluster cluster, Fleet fleet, long megabytes) {
         this.cluster = cluster;
+        this.fleet = fleet;
         this.megabytes = megabytes;
     }
 
     private void subscribe() throws IOException {
-        try (MqttClient client = new MqttClient(cluster.ports().get(0))) {
-            client.connect(CLIENT, false);
-            client.subscribe(CLIENT);
-        }
+        fleet.await(() ->
+                fleet.withSocket(cluster.ports().get(0), client -> client.connect(Packets.connectPersistent(CLIENT))
+                        .thenCompose(connected -> client.subscribe(CLIENT))));
     }
 
     /** For a single node: measures its start after a kill, with nothing queued and with the backlog. */
@@ -87,38 +93,36 @@ final class BacklogBenchmark {
         BenchNode leader = cluster.leader();
         List<BenchNode> others = cluster.except(leader);
         BenchNode last = others.get(1);
-        try (MqttClient publisher = MqttClient.connected(leader.mqttPort, "publisher")) {
-            isProbing = true;
-            CompletableFuture<Void> probing =
-                    CompletableFuture.runAsync(() -> probe(publisher), task -> new Thread(task, "probe").start());
-            for (BenchNode node : List.of(others.get(0), leader, last)) {
-                worstNanos.set(0);
-                long connAck = visit(node);
-                say(
-                        "backlog: %s, move to node %d: CONNACK %.2f s, slowest PUBACK %.2f s",
-                        label, node.id, seconds(connAck), watch());
-            }
-            awaitBackfill(label + ", after the moves");
+        Device publisher = connectPublisher(leader);
+        isProbing = true;
+        CompletableFuture<Void> probing = fleet.start(() -> Requests.repeat(i -> isProbing, i -> probe(publisher))
+                .whenComplete((done, failure) -> isProbing = false));
+        for (BenchNode node : List.of(others.get(0), leader, last)) {
             worstNanos.set(0);
-            last.kill();
-            say("backlog: %s, failover: slowest PUBACK %.2f s", label, watch());
-            awaitBackfill(label + ", after the failover");
-            isProbing = false;
-            probing.join();
+            long connAck = visit(node);
+            say(
+                    "backlog: %s, move to node %d: CONNACK %.2f s, slowest PUBACK %.2f s",
+                    label, node.id, seconds(connAck), watch());
         }
+        awaitBackfill(label + ", after the moves");
+        worstNanos.set(0);
+        last.kill();
+        say("backlog: %s, failover: slowest PUBACK %.2f s", label, watch());
+        awaitBackfill(label + ", after the failover");
+        isProbing = false;
+        Requests.join(probing);
+        fleet.execute(publisher::abort);
         last.launch();
         cluster.awaitUp(last);
     }
 
-    /** Connects the client, which acknowledges nothing; returns the nanoseconds until CONNACK. */
-    private static long visit(BenchNode node) throws IOException {
-        try (MqttClient client = new MqttClient(node.mqttPort)) {
-            long start = System.nanoTime();
-            if (!client.connect(CLIENT, false)) {
-                throw new IOException("the session is gone");
-            }
-            return System.nanoTime() - start;
-        }
+    /** Returns the nanoseconds until CONNACK. The client closes its socket on that packet, so it acknowledges nothing. */
+    private long visit(BenchNode node) throws IOException {
+        return fleet.await(() -> fleet.withSocket(
+                node.mqttPort, client -> Requests.timed(() -> client.connect(Packets.connectPersistent(CLIENT)))
+                        .thenCompose(nanos -> client.isSessionPresent()
+                                ? CompletableFuture.completedFuture(nanos)
+                                : CompletableFuture.failedFuture(new IOException("the session is gone")))));
     }
 
     /** The slowest PUBACK in seconds, until some time after the publisher has been served again. */
@@ -143,56 +147,45 @@ final class BacklogBenchmark {
                 label, seconds(System.nanoTime() - start), watch());
     }
 
-    private void probe(MqttClient publisher) {
-        try {
-            while (isProbing) {
-                long start = System.nanoTime();
-                publish(publisher, Long.BYTES);
-                publisher.await(MqttClient.PUBACK);
-                worstNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
-                acknowledged.incrementAndGet();
-                Thread.sleep(PROBE_MILLIS);
-            }
-        } catch (IOException | InterruptedException e) {
-            isProbing = false;
-            throw new IllegalStateException("the publisher has failed", e);
-        }
+    private Device connectPublisher(BenchNode node) throws IOException {
+        return fleet.await(() -> fleet.connect(node.mqttPort, Packets.connect("publisher")));
     }
 
-    private void publish(MqttClient publisher, int bytes) throws IOException {
-        publisher.publish(
-                CLIENT, ByteBuffer.allocate(bytes).putLong(published++).array());
+    private CompletableFuture<Void> probe(Device publisher) {
+        return Requests.timed(() -> publish(publisher, Long.BYTES)).thenCompose(nanos -> {
+            worstNanos.accumulateAndGet(nanos, Math::max);
+            acknowledged.incrementAndGet();
+            return fleet.delay(PROBE_MILLIS);
+        });
+    }
+
+    private CompletableFuture<Device> publish(Device publisher, int bytes) {
+        return publisher.publish(
+                CLIENT, false, ByteBuffer.allocate(bytes).putLong(published++).array());
     }
 
     private void fill(long messages) throws IOException {
-        try (MqttClient publisher = MqttClient.connected(cluster.ports().get(0), "publisher")) {
-            for (long i = 0; i < messages + WINDOW; i++) {
-                if (i < messages) {
-                    publish(publisher, MESSAGE_BYTES);
-                }
-                if (i >= WINDOW) {
-                    publisher.await(MqttClient.PUBACK);
-                }
-            }
-        }
+        Device publisher = connectPublisher(cluster.nodes().get(0));
+        fleet.awaitWithoutDeadline(
+                () -> Requests.pipeline(WINDOW, i -> i < messages, i -> publish(publisher, MESSAGE_BYTES)));
+        fleet.execute(publisher::abort);
     }
 
     private void readAll() throws IOException {
-        long start = System.nanoTime();
-        try (MqttClient client = new MqttClient(cluster.ports().get(0))) {
-            client.connect(CLIENT, false);
-            for (long next = 0; next < published; next++) {
-                MqttClient.Packet packet = client.await(MqttClient.PUBLISH);
-                // behind the topic and the packet identifier
-                long number = ByteBuffer.wrap(packet.body()).getLong(2 + packet.number(0) + 2);
-                if (number != next) {
-                    throw new IOException("expected message " + next + ", but received " + number);
-                }
-            }
+        long nanos = fleet.awaitWithoutDeadline(
+                () -> Requests.timed(() -> fleet.withSocket(cluster.ports().get(0), client -> {
+                    CompletableFuture<Device> messages =
+                            client.receive(published, (topic, payload) -> check(payload.getLong()));
+                    return client.connect(Packets.connectPersistent(CLIENT)).thenCompose(connected -> messages);
+                })));
+        say("backlog: received all %d messages once and in order, in %.0f s", published, seconds(nanos));
+    }
+
+    private void check(long number) throws IOException {
+        if (number != received) {
+            throw new IOException("expected message " + received + ", but received " + number);
         }
-        say(
-                "backlog: received all %d messages once and in order, in %.0f s",
-                published, seconds(System.nanoTime() - start));
+        received++;
     }
 
     private static double seconds(long nanos) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.rmqtt.bench.load.Fleet;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -155,8 +156,9 @@ public final class ClusterFigures implements Callable<Integer> {
                 case "subscribe" -> subscribe();
                 case "suback", "counts", "cross", "failover", "reconnect", "rolling" -> plain(part);
                 case "backlog" -> {
-                    try (BenchCluster cluster = BenchCluster.start(jar, "512m", loops, keys)) {
-                        new BacklogBenchmark(cluster, megabytes).run();
+                    try (BenchCluster cluster = BenchCluster.start(jar, "512m", loops, keys);
+                            Fleet fleet = new Fleet()) {
+                        new BacklogBenchmark(cluster, fleet, megabytes).run();
                     }
                 }
                 case "replicated" ->
@@ -165,8 +167,9 @@ public final class ClusterFigures implements Callable<Integer> {
                     new WanBenchmark(Duration.ofMillis(roundTripMillis), Duration.ofMillis(fsyncMillis))
                             .run(jar, loops, keys);
                 case "restart" -> {
-                    try (BenchCluster alone = BenchCluster.alone(jar, "512m", loops)) {
-                        new BacklogBenchmark(alone, megabytes).runRestarts();
+                    try (BenchCluster alone = BenchCluster.alone(jar, "512m", loops);
+                            Fleet fleet = new Fleet()) {
+                        new BacklogBenchmark(alone, fleet, megabytes).runRestarts();
                     }
                 }
                 case "copies" -> copies();
@@ -181,33 +184,39 @@ public final class ClusterFigures implements Callable<Integer> {
                     }
                 }
                 case "million" -> {
-                    try (BenchCluster cluster = BenchCluster.start(jar, "3g", loops, "")) {
-                        new MillionFigures(cluster, clients, each).run();
+                    try (BenchCluster cluster = BenchCluster.start(jar, "3g", loops, "");
+                            Fleet fleet = new Fleet()) {
+                        new MillionFigures(cluster, fleet, clients, each).run();
                     }
                 }
                 case "retained" -> {
-                    try (BenchCluster cluster = BenchCluster.start(jar, "512m", loops, keys)) {
-                        new RetainedFigures(cluster, retained).run();
+                    try (BenchCluster cluster = BenchCluster.start(jar, "512m", loops, keys);
+                            Fleet fleet = new Fleet()) {
+                        new RetainedFigures(cluster, fleet, retained).run();
                     }
                 }
                 case "crowd" -> {
-                    try (BenchCluster cluster = BenchCluster.startMany(nodes == 0 ? 6 : nodes, jar, "1g", keys)) {
-                        new CrowdFigures(cluster, share).run();
+                    try (BenchCluster cluster = BenchCluster.startMany(nodes == 0 ? 6 : nodes, jar, "1g", keys);
+                            Fleet fleet = new Fleet()) {
+                        new CrowdFigures(cluster, fleet, share).run();
                     }
                 }
                 case "failover-storm" -> {
-                    try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, keys)) {
-                        new FailoverStorm(cluster, sessions).run(!killsFollower);
+                    try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, keys);
+                            Fleet fleet = new Fleet()) {
+                        new FailoverStorm(cluster, fleet, sessions).run(!killsFollower);
                     }
                 }
                 case "sleeping-fleet" -> {
-                    try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, keys)) {
-                        new SleepingFleetBenchmark(cluster, sessions).run(!killsFollower);
+                    try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, keys);
+                            Fleet fleet = new Fleet()) {
+                        new SleepingFleetBenchmark(cluster, fleet, sessions).run(!killsFollower);
                     }
                 }
                 case "ack" -> {
-                    try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, "subscribe_ack = \"all\"")) {
-                        FailureFigures.ack(cluster, tries);
+                    try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, "subscribe_ack = \"all\"");
+                            Fleet fleet = new Fleet()) {
+                        FailureFigures.ack(cluster, fleet, tries);
                     }
                 }
                 default -> throw new IllegalArgumentException("unknown benchmark " + part);
@@ -218,15 +227,16 @@ public final class ClusterFigures implements Callable<Integer> {
 
     private void plain(String part) throws IOException, InterruptedException {
         try (BenchCluster cluster = nodes > 0 && part.equals("suback")
-                ? BenchCluster.startMany(nodes, jar, "1g", keys)
-                : BenchCluster.start(jar, "1g", loops, keys)) {
+                        ? BenchCluster.startMany(nodes, jar, "1g", keys)
+                        : BenchCluster.start(jar, "1g", loops, keys);
+                Fleet fleet = new Fleet()) {
             switch (part) {
-                case "suback" -> new CommitFigures(cluster).times(rounds, warmUp);
-                case "counts" -> new CommitFigures(cluster).counts();
+                case "suback" -> new CommitFigures(cluster, fleet).times(rounds, warmUp);
+                case "counts" -> new CommitFigures(cluster, fleet).counts();
                 case "cross" -> new CrossFigures(cluster, seconds).run(settle, repetitions);
-                case "reconnect" -> DurableFigures.reconnect(cluster, repetitions);
-                case "rolling" -> DurableFigures.rolling(cluster);
-                default -> FailureFigures.failover(cluster, repetitions);
+                case "reconnect" -> DurableFigures.reconnect(cluster, fleet, repetitions);
+                case "rolling" -> DurableFigures.rolling(cluster, fleet);
+                default -> FailureFigures.failover(cluster, fleet, repetitions);
             }
         }
     }

@@ -5,6 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
+import org.rmqtt.bench.load.Requests;
 
 /** What a CONNECT and a SUBSCRIBE cost in an idle cluster: time beside a bare commit, commits, syncs, bytes. */
 final class CommitFigures {
@@ -15,11 +19,14 @@ final class CommitFigures {
     private static final long SETTLE_MILLIS = 300;
 
     private final BenchCluster cluster;
+    private final Fleet fleet;
     private final BenchNode leader;
+    private final List<Device> connected = new ArrayList<>();
     private int next;
 
-    CommitFigures(BenchCluster cluster) throws IOException, InterruptedException {
+    CommitFigures(BenchCluster cluster, Fleet fleet) throws IOException, InterruptedException {
         this.cluster = cluster;
+        this.fleet = fleet;
         leader = cluster.leader();
     }
 
@@ -31,8 +38,8 @@ final class CommitFigures {
 
     /** Prints the times; each round is a block of each in turn. */
     void times(int rounds, int warmUp) throws IOException, InterruptedException {
-        try (MqttClient client = MqttClient.connected(leader.mqttPort, "bench-suback");
-                RawGroup raw = new RawGroup()) {
+        Device client = fleet.await(() -> fleet.connect(leader.mqttPort, Packets.connect("bench-suback")));
+        try (RawGroup raw = new RawGroup()) {
             Work subscribe = (count, into) -> subscribe(client, count, into);
             int subscribeBytes = (int) Math.round(cost(subscribe).bytes()) + AROUND;
             int connectBytes = (int) Math.round(cost(this::connect).bytes()) + AROUND;
@@ -65,12 +72,9 @@ final class CommitFigures {
 
     /** Prints what the console counts. */
     void counts() throws IOException, InterruptedException {
-        try (MqttClient client = MqttClient.connected(leader.mqttPort, "bench-counts")) {
-            print("SUBSCRIBE", cost((count, into) -> subscribe(client, count, into)));
-            print("CONNECT", cost(this::connectAndKeep));
-        } finally {
-            closeKept();
-        }
+        Device client = fleet.await(() -> fleet.connect(leader.mqttPort, Packets.connect("bench-counts")));
+        print("SUBSCRIBE", cost((count, into) -> subscribe(client, count, into)));
+        print("CONNECT", cost(this::connectAndKeep));
     }
 
     private static void print(String name, Cost cost) {
@@ -95,36 +99,26 @@ final class CommitFigures {
         return after.get(figure) - before.get(figure);
     }
 
-    private void subscribe(MqttClient client, int count, Histogram into) throws IOException {
-        for (int i = 0; i < count; i++) {
+    private void subscribe(Device client, int count, Histogram into) throws IOException {
+        fleet.awaitWithoutDeadline(() -> Requests.repeat(i -> i < count, i -> {
             String filter = "bench/suback/%08d".formatted(next++);
-            long from = System.nanoTime();
-            client.subscribe(filter);
-            into.recordValue(System.nanoTime() - from);
-        }
+            return Requests.timed(() -> client.subscribe(filter)).thenAccept(into::recordValue);
+        }));
     }
-
-    private final List<MqttClient> kept = new ArrayList<>();
 
     private void connectAndKeep(int count, Histogram into) throws IOException {
-        for (int i = 0; i < count; i++) {
-            MqttClient client = new MqttClient(leader.mqttPort);
-            kept.add(client);
-            long from = System.nanoTime();
-            client.connect("bench-connack-%08d".formatted(next++));
-            into.recordValue(System.nanoTime() - from);
-        }
-    }
-
-    private void closeKept() throws IOException {
-        for (MqttClient client : kept) {
-            client.close();
-        }
-        kept.clear();
+        fleet.awaitWithoutDeadline(() ->
+                Requests.repeat(i -> i < count, i -> fleet.open(leader.mqttPort).thenCompose(client -> {
+                    connected.add(client);
+                    String id = "bench-connack-%08d".formatted(next++);
+                    return Requests.timed(() -> client.connect(Packets.connect(id)))
+                            .thenAccept(into::recordValue);
+                })));
     }
 
     private void connect(int count, Histogram into) throws IOException {
         connectAndKeep(count, into);
-        closeKept();
+        fleet.execute(() -> connected.forEach(Device::abort));
+        connected.clear();
     }
 }

@@ -7,12 +7,16 @@ import java.util.List;
 import java.util.regex.Matcher;
 import org.rmqtt.bench.load.BrokerCpu;
 import org.rmqtt.bench.load.CrowdLoad;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
 
 /** More connections than one process may have files: each node has its share, from a load that is a process of its own. */
 final class CrowdFigures {
     private static final int BROADCASTS = 3;
 
     private final BenchCluster cluster;
+    private final Fleet fleet;
     private final int each;
     private final List<Process> loads = new ArrayList<>();
 
@@ -20,8 +24,9 @@ final class CrowdFigures {
         void run() throws IOException;
     }
 
-    CrowdFigures(BenchCluster cluster, int each) {
+    CrowdFigures(BenchCluster cluster, Fleet fleet, int each) {
         this.cluster = cluster;
+        this.fleet = fleet;
         this.each = each;
     }
 
@@ -29,7 +34,8 @@ final class CrowdFigures {
         BenchNode node = cluster.except(cluster.leader()).get(0);
         int all = each * cluster.nodes().size();
         long empty = node.liveHeap();
-        try (MqttClient publisher = MqttClient.connected(node.mqttPort, "bench-crowd")) {
+        Device publisher = fleet.await(() -> fleet.connect(node.mqttPort, Packets.connect("bench-crowd")));
+        try {
             for (int port : cluster.ports()) {
                 loads.add(startLoad(CrowdLoad.class, List.of(port, each)));
             }
@@ -41,7 +47,7 @@ final class CrowdFigures {
                     empty >> 20, connected >> 20, node.liveHeap() >> 20);
             for (int i = 0; i < BROADCASTS; i++) {
                 measure("each gets a message of QoS 1", () -> {
-                    publisher.publish(CrowdLoad.EVERYBODY);
+                    fleet.execute(() -> publisher.publish(CrowdLoad.EVERYBODY));
                     step();
                 });
             }

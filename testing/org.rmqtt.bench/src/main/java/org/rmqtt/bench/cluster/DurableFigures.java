@@ -1,16 +1,17 @@
 package org.rmqtt.bench.cluster;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.rmqtt.bench.load.Device;
 import org.rmqtt.bench.load.DurableLoad;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
+import org.rmqtt.bench.load.Requests;
 
 /** What the second copy of persistent sessions costs, and what their clients see when nodes go. */
 final class DurableFigures {
@@ -52,72 +53,57 @@ final class DurableFigures {
     }
 
     /** From the end of a node until its clients have a waiting message elsewhere; each third time that node is the leader. */
-    static void reconnect(BenchCluster cluster, int repetitions) throws IOException, InterruptedException {
+    static void reconnect(BenchCluster cluster, Fleet fleet, int repetitions) throws IOException, InterruptedException {
         List<Double> all = new ArrayList<>();
-        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
-        try {
-            for (int round = 0; round < repetitions; round++) {
-                BenchNode leader = cluster.leader();
-                BenchNode owner =
-                        round % 3 == 2 ? leader : cluster.except(leader).get(round % 3);
-                String topic = "reconnect-" + round + "-";
-                // a node that has just started has not loaded the code by which sessions move
-                for (int i = 0; i < MOVES; i++) {
-                    queueOne(cluster.nodes().get(i % 3), "warm-up-" + i / 6 + topic);
-                }
-                Thread.sleep(CALM_MILLIS);
-                queueOne(owner, topic);
-                long from = System.nanoTime();
-                owner.kill();
-                List<CompletableFuture<Double>> waits = IntStream.range(0, CLIENTS)
-                        .mapToObj(i -> CompletableFuture.supplyAsync(
-                                () -> {
-                                    fetchOne(cluster.except(owner).get(i % 2), topic + i);
-                                    return (System.nanoTime() - from) / 1e9;
-                                },
-                                threads))
-                        .toList();
-                List<Double> seconds =
-                        waits.stream().map(CompletableFuture::join).toList();
-                say(
-                        "reconnect: seconds after the " + (owner == leader ? "leader" : "follower") + " was killed,",
-                        seconds);
-                all.addAll(seconds);
-                start(cluster, owner);
+        for (int round = 0; round < repetitions; round++) {
+            BenchNode leader = cluster.leader();
+            BenchNode owner = round % 3 == 2 ? leader : cluster.except(leader).get(round % 3);
+            String topic = "reconnect-" + round + "-";
+            // a node that has just started has not loaded the code by which sessions move
+            for (int i = 0; i < MOVES; i++) {
+                queueOne(fleet, cluster.nodes().get(i % 3), "warm-up-" + i / 6 + topic);
             }
-        } finally {
-            threads.shutdown();
+            Thread.sleep(CALM_MILLIS);
+            queueOne(fleet, owner, topic);
+            long from = System.nanoTime();
+            owner.kill();
+            List<CompletableFuture<Long>> arrivals = IntStream.range(0, CLIENTS)
+                    .mapToObj(i -> fleet.start(
+                            () -> fetchOne(fleet, cluster.except(owner).get(i % 2), topic + i)))
+                    .toList();
+            List<Double> seconds = new ArrayList<>();
+            for (CompletableFuture<Long> arrival : arrivals) {
+                seconds.add((Requests.join(arrival) - from) / 1e9);
+            }
+            say("reconnect: seconds after the " + (owner == leader ? "leader" : "follower") + " was killed,", seconds);
+            all.addAll(seconds);
+            start(cluster, owner);
         }
         say("reconnect: seconds,", all);
     }
 
-    private static void queueOne(BenchNode node, String topic) throws IOException {
+    private static void queueOne(Fleet fleet, BenchNode node, String topic) throws IOException {
         for (int i = 0; i < CLIENTS; i++) {
-            try (MqttClient client = new MqttClient(node.mqttPort)) {
-                client.connect(topic + i, false);
-                client.subscribe(topic);
-            }
+            byte[] connect = Packets.connectPersistent(topic + i);
+            fleet.await(() -> fleet.withSocket(node.mqttPort, client -> client.connect(connect)
+                    .thenCompose(connected -> client.subscribe(topic))));
         }
-        try (MqttClient publisher = MqttClient.connected(node.mqttPort, topic)) {
-            publisher.publish(topic);
-            publisher.await(MqttClient.PUBACK);
-        }
+        fleet.await(() -> fleet.withSocket(node.mqttPort, publisher -> publisher
+                .connect(Packets.connect(topic))
+                .thenCompose(connected -> publisher.publish(topic))));
     }
 
-    private static void fetchOne(BenchNode node, String clientId) {
+    /** Completes with the time at which the client received a message. */
+    private static CompletableFuture<Long> fetchOne(Fleet fleet, BenchNode node, String clientId) {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (true) {
-            try (MqttClient client = new MqttClient(node.mqttPort)) {
-                client.connect(clientId, false);
-                client.await(MqttClient.PUBLISH);
-                return;
-            } catch (IOException e) {
-                if (System.nanoTime() > end) {
-                    throw new UncheckedIOException(clientId + " did not receive its message", e);
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-            }
-        }
+        Function<Device, CompletableFuture<Long>> fetch = client -> {
+            CompletableFuture<Long> arrival =
+                    client.receive(1, (topic, payload) -> {}).thenApply(received -> System.nanoTime());
+            return client.connect(Packets.connectPersistent(clientId)).thenCompose(connected -> arrival);
+        };
+        return fleet.retry(10, () -> System.nanoTime() <= end, attempt -> fleet.withSocket(node.mqttPort, fetch))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        new IOException(clientId + " did not receive its message", failure)));
     }
 
     private static void start(BenchCluster cluster, BenchNode node) throws IOException, InterruptedException {
@@ -127,12 +113,12 @@ final class DurableFigures {
     }
 
     /** One node after the other is ended in order and started, with a pair of clients from each node to each. */
-    static void rolling(BenchCluster cluster) throws IOException, InterruptedException {
+    static void rolling(BenchCluster cluster, Fleet fleet) throws IOException, InterruptedException {
         int nodes = cluster.nodes().size();
         List<RoamingPair> pairs = new ArrayList<>();
         try {
             for (int i = 0; i < nodes * nodes; i++) {
-                pairs.add(new RoamingPair(cluster.ports(), i / nodes, i % nodes));
+                pairs.add(new RoamingPair(fleet, cluster.ports(), i / nodes, i % nodes));
             }
             Thread.sleep(2 * CALM_MILLIS);
             longestMillis(pairs);

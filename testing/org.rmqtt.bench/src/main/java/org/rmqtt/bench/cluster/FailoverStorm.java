@@ -12,19 +12,24 @@ import java.util.Map;
 import java.util.Objects;
 import org.rmqtt.bench.load.BrokerCpu;
 import org.rmqtt.bench.load.CrowdLoad;
+import org.rmqtt.bench.load.Device;
 import org.rmqtt.bench.load.FailoverLoad;
 import org.rmqtt.bench.load.FailoverLoad.Step;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
 
 /** Kills a node with many persistent clients, which all reconnect to the other nodes at once. */
 final class FailoverStorm {
     private static final int TIMEOUT_SECONDS = 60;
 
     private final BenchCluster cluster;
+    private final Fleet fleet;
     private final int clientsPerNode;
     private final Map<BenchNode, Process> loads = new LinkedHashMap<>();
 
-    FailoverStorm(BenchCluster cluster, int clients) {
+    FailoverStorm(BenchCluster cluster, Fleet fleet, int clients) {
         this.cluster = cluster;
+        this.fleet = fleet;
         this.clientsPerNode = clients / cluster.nodes().size();
     }
 
@@ -80,12 +85,12 @@ final class FailoverStorm {
     }
 
     private void deliverToAll(BenchNode node, long number) throws IOException {
-        try (MqttClient publisher = MqttClient.connected(node.mqttPort, "bench-failover-" + number)) {
-            publisher.publish(
-                    CrowdLoad.EVERYBODY,
-                    ByteBuffer.allocate(Long.BYTES).putLong(number).array());
-            step(loads.values(), Step.RECEIVE);
-        }
+        Device publisher = fleet.await(() -> fleet.connect(node.mqttPort, Packets.connect("bench-failover-" + number)));
+        byte[] payload = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+        // The time to PUBACK is not a part of the result.
+        fleet.execute(() -> publisher.send(Packets.publish(1, Packets.QOS_1, CrowdLoad.EVERYBODY, payload)));
+        step(loads.values(), Step.RECEIVE);
+        fleet.execute(publisher::abort);
     }
 
     private void printWarnings(BenchNode victim) throws IOException {

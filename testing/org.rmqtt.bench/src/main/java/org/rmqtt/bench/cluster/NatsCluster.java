@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
 import org.rmqtt.bench.load.ProcessFolders;
 
 /** Three nats-server processes whose MQTT sessions and messages have three replicas in JetStream. */
@@ -47,14 +49,14 @@ final class NatsCluster implements RunningCluster {
     }
 
     /** Returns when each node accepts MQTT clients. {@code syncInterval} is a duration, or {@code always}. */
-    static NatsCluster start(String executable, String syncInterval) throws IOException, InterruptedException {
+    static NatsCluster start(String executable, String syncInterval) throws IOException {
         NatsCluster cluster = new NatsCluster();
-        try {
+        try (Fleet fleet = new Fleet()) {
             cluster.launch(executable, syncInterval);
             for (int port : cluster.ports) {
-                cluster.awaitReady(port);
+                cluster.awaitReady(fleet, port);
             }
-        } catch (IOException | InterruptedException | RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             cluster.close();
             throw e;
         }
@@ -93,19 +95,16 @@ final class NatsCluster implements RunningCluster {
     }
 
     /** The first CONNECT creates the streams, which fails until JetStream has elected a leader. */
-    private void awaitReady(int port) throws IOException, InterruptedException {
+    private void awaitReady(Fleet fleet, int port) throws IOException {
         long deadline = System.nanoTime() + START_NANOS;
-        for (int attempt = 0; ; attempt++) {
-            try (MqttClient client = new MqttClient(port)) {
-                client.timeout(CONNECT_MILLIS);
-                client.connect("probe-" + port + "-" + attempt);
-                return;
-            } catch (IOException e) {
-                if (System.nanoTime() > deadline || !processes.stream().allMatch(Process::isAlive)) {
-                    throw new IOException("nats-server failed to start:\n" + Files.readString(log()), e);
-                }
-                Thread.sleep(RETRY_MILLIS);
-            }
+        try {
+            fleet.awaitWithoutDeadline(() -> fleet.retry(
+                    RETRY_MILLIS,
+                    () -> System.nanoTime() <= deadline && processes.stream().allMatch(Process::isAlive),
+                    attempt -> fleet.withSocket(port, client -> client.timeout(CONNECT_MILLIS)
+                            .connect(Packets.connect("probe-" + port + "-" + attempt)))));
+        } catch (IOException e) {
+            throw new IOException("nats-server failed to start:\n" + Files.readString(log()), e);
         }
     }
 

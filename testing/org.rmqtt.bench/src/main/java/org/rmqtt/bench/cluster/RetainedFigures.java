@@ -4,9 +4,13 @@ import static org.rmqtt.bench.cluster.ClusterFigures.say;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
+import org.rmqtt.bench.load.Requests;
 
 /** Stores more retained messages than fit in the heap, and checks every one after a transfer to an empty node and after restarts. */
 final class RetainedFigures {
@@ -14,12 +18,14 @@ final class RetainedFigures {
     private static final int IN_FLIGHT = 2000;
 
     private final BenchCluster cluster;
+    private final Fleet fleet;
     private final int count;
     private final byte[] content = new byte[PAYLOAD_BYTES];
     private long startNanos;
 
-    RetainedFigures(BenchCluster cluster, int count) {
+    RetainedFigures(BenchCluster cluster, Fleet fleet, int count) {
         this.cluster = cluster;
+        this.fleet = fleet;
         this.count = count;
         new Random(1).nextBytes(content);
     }
@@ -71,37 +77,28 @@ final class RetainedFigures {
     }
 
     private void publish(BenchNode node) throws IOException {
-        try (MqttClient client = MqttClient.connected(node.mqttPort, "retainer")) {
-            for (int i = 0; i < count + IN_FLIGHT; i++) {
-                if (i < count) {
-                    client.retain(topic(i), payload(i));
-                }
-                if (i >= IN_FLIGHT) {
-                    client.await(MqttClient.PUBACK);
-                }
-            }
-        }
+        Device client = fleet.await(() -> fleet.connect(node.mqttPort, Packets.connect("retainer")));
+        fleet.awaitWithoutDeadline(() -> Requests.pipeline(
+                IN_FLIGHT, i -> i < count, i -> client.publish(topic((int) i), true, payload((int) i))));
+        fleet.execute(client::abort);
     }
 
     /** Fails with a read timeout if a message is missing. */
     private void verify(BenchNode node) throws IOException {
         BitSet seen = new BitSet();
-        try (MqttClient client = MqttClient.connected(node.mqttPort, "reader")) {
-            client.subscribe("device/#");
-            for (int i = 0; i < count; i++) {
-                MqttClient.Packet packet = client.await(MqttClient.PUBLISH);
-                byte[] body = packet.body();
-                int start = body.length - PAYLOAD_BYTES;
-                int index = ByteBuffer.wrap(body).getInt(start);
-                if (!packet.topic().equals(topic(index))
-                        || seen.get(index)
-                        || !Arrays.equals(body, start, body.length, payload(index), 0, PAYLOAD_BYTES)) {
-                    throw new IOException(
-                            "node " + node.id + " sent a wrong or duplicate message for " + packet.topic());
-                }
-                seen.set(index);
+        Device.Receiver check = (topic, payload) -> {
+            int index = payload.getInt(0);
+            if (!topic.equals(topic(index)) || seen.get(index) || !payload.equals(ByteBuffer.wrap(payload(index)))) {
+                throw new IOException("node " + node.id + " sent a wrong or duplicate message for " + topic);
             }
-        }
+            seen.set(index);
+        };
+        Device client = fleet.await(() -> fleet.connect(node.mqttPort, Packets.connect("reader")));
+        fleet.awaitWithoutDeadline(() -> {
+            CompletableFuture<Device> messages = client.receive(count, check);
+            return client.subscribe("device/#").thenCompose(subscribed -> messages);
+        });
+        fleet.execute(client::abort);
         report("a subscriber of node " + node.id + " has all");
     }
 }

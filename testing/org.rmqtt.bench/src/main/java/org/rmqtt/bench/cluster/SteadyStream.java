@@ -2,67 +2,56 @@ package org.rmqtt.bench.cluster;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
 
 /** A QoS 1 stream at a steady rate from one node to another, and the longest time between two receipts. */
 final class SteadyStream implements AutoCloseable {
-    private static final long PAUSE_MILLIS = 5;
+    private static final int PAUSE_MILLIS = 5;
+    private static final String TOPIC = "bench/stream";
 
-    private final MqttClient publisher;
-    private final MqttClient subscriber;
+    private final Fleet fleet;
+    private final Device publisher;
+    private final Device subscriber;
     private final AtomicLong last = new AtomicLong();
     private final AtomicLong longest = new AtomicLong();
-    private volatile boolean closed;
 
-    SteadyStream(int fromPort, int toPort) throws IOException, InterruptedException {
-        subscriber = MqttClient.connected(toPort, "bench-stream-to");
-        publisher = MqttClient.connected(fromPort, "bench-stream-from");
-        subscriber.subscribe("bench/stream");
-        start(this::receive);
-        start(this::acknowledged);
-        start(this::send);
+    /** Set when the stream has failed or is closed. Confined to the fleet's loop. */
+    private boolean isStopped;
+
+    SteadyStream(Fleet fleet, int fromPort, int toPort) throws IOException, InterruptedException {
+        this.fleet = fleet;
+        subscriber = fleet.await(() -> fleet.connect(toPort, Packets.connect("bench-stream-to")));
+        publisher = fleet.await(() -> fleet.connect(fromPort, Packets.connect("bench-stream-from")));
+        fleet.await(() -> subscriber.subscribe(TOPIC));
+        fleet.execute(() -> {
+            subscriber.receive(Long.MAX_VALUE, (topic, payload) -> received()).whenComplete(this::stopOnFailure);
+            send();
+        });
         Thread.sleep(2000);
         longestGapMillis();
     }
 
-    private interface Body {
-        void run() throws IOException, InterruptedException;
-    }
-
-    private void start(Body body) {
-        Thread thread = new Thread(() -> {
-            try {
-                body.run();
-            } catch (IOException | InterruptedException e) {
-                if (!closed) {
-                    ClusterFigures.say("the message stream failed: %s", e);
-                }
-            }
-        });
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void send() throws IOException, InterruptedException {
-        while (!closed) {
-            publisher.publish("bench/stream");
-            Thread.sleep(PAUSE_MILLIS);
+    private void send() {
+        if (!isStopped) {
+            publisher.publish(TOPIC).whenComplete(this::stopOnFailure);
+            fleet.schedule(PAUSE_MILLIS, this::send);
         }
     }
 
-    private void acknowledged() throws IOException {
-        while (!closed) {
-            publisher.await(MqttClient.PUBACK);
+    private void stopOnFailure(Device device, Throwable failure) {
+        if (failure != null && !isStopped) {
+            isStopped = true;
+            ClusterFigures.say("the message stream failed: %s", failure);
         }
     }
 
-    private void receive() throws IOException {
-        while (!closed) {
-            subscriber.await(MqttClient.PUBLISH);
-            long now = System.nanoTime();
-            long before = last.getAndSet(now);
-            if (before != 0) {
-                longest.accumulateAndGet(now - before, Math::max);
-            }
+    private void received() {
+        long now = System.nanoTime();
+        long before = last.getAndSet(now);
+        if (before != 0) {
+            longest.accumulateAndGet(now - before, Math::max);
         }
     }
 
@@ -73,9 +62,11 @@ final class SteadyStream implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        closed = true;
-        publisher.close();
-        subscriber.close();
+    public void close() {
+        fleet.execute(() -> {
+            isStopped = true;
+            publisher.abort();
+            subscriber.abort();
+        });
     }
 }

@@ -1,12 +1,16 @@
 package org.rmqtt.bench.cluster;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.bench.load.BrokerCpu;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
+import org.rmqtt.bench.load.Requests;
 
 /** Many connections that each keep a window of SUBSCRIBEs under way, one new filter in each. */
 final class SubscribeLoad {
@@ -24,17 +28,15 @@ final class SubscribeLoad {
     double perCpuSecond(String name, List<Integer> ports, List<Long> pids) throws IOException, InterruptedException {
         LongAdder done = new LongAdder();
         AtomicBoolean stop = new AtomicBoolean();
-        List<Thread> threads = new ArrayList<>();
-        List<MqttClient> clients = new ArrayList<>();
+        List<CompletableFuture<Void>> clients = new ArrayList<>();
         BrokerCpu cpu = new BrokerCpu(pids);
+        Fleet fleet = new Fleet();
         try {
             for (int i = 0; i < connections; i++) {
                 int number = i;
-                MqttClient client = MqttClient.connected(ports.get(i % ports.size()), "bench-subscribe-" + i);
-                clients.add(client);
-                Thread thread = new Thread(() -> run(client, number, done, stop));
-                threads.add(thread);
-                thread.start();
+                Device client = fleet.await(() ->
+                        fleet.connect(ports.get(number % ports.size()), Packets.connect("bench-subscribe-" + number)));
+                clients.add(fleet.start(() -> run(client, number, done, stop)));
             }
             Thread.sleep(3000);
             long from = done.sum();
@@ -48,32 +50,19 @@ final class SubscribeLoad {
             return commands / used;
         } finally {
             stop.set(true);
-            for (Thread thread : threads) {
-                thread.join();
-            }
-            for (MqttClient client : clients) {
-                client.close();
-            }
+            clients.forEach(CompletableFuture::join);
+            fleet.close();
             Thread.sleep(3000);
         }
     }
 
-    private void run(MqttClient client, int number, LongAdder done, AtomicBoolean stop) {
-        try {
-            int underWay = 0;
-            for (int i = 0; !stop.get() || underWay > 0; ) {
-                while (underWay < window && !stop.get()) {
-                    client.sendSubscribe(List.of("bench/subscribe/" + number + "/" + i++));
-                    underWay++;
-                }
-                if (underWay > 0) {
-                    client.readSubAck();
-                    underWay--;
-                    done.increment();
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** A client that fails is reported, and the others continue. */
+    private CompletableFuture<Void> run(Device client, int number, LongAdder done, AtomicBoolean stop) {
+        return Requests.pipeline(window, i -> !stop.get(), i -> client.subscribe("bench/subscribe/" + number + "/" + i)
+                        .thenRun(done::increment))
+                .exceptionally(failure -> {
+                    System.err.println("subscribe: client " + number + " failed: " + Requests.cause(failure));
+                    return null;
+                });
     }
 }

@@ -5,9 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
+import org.rmqtt.bench.load.Device;
+import org.rmqtt.bench.load.Fleet;
+import org.rmqtt.bench.load.Packets;
 import org.rmqtt.bench.load.ProcessFolders;
+import org.rmqtt.bench.load.Requests;
 
 /** The time to CONNACK and SUBACK of a new persistent client, with distant nodes and slow disks. */
 final class WanBenchmark {
@@ -19,6 +24,8 @@ final class WanBenchmark {
     private final Duration fsync;
     private int nextClient;
 
+    private record Latencies(long connackNanos, long subackNanos) {}
+
     WanBenchmark(Duration roundTrip, Duration fsync) {
         this.roundTrip = roundTrip;
         this.fsync = fsync;
@@ -26,11 +33,12 @@ final class WanBenchmark {
 
     void run(Path jar, int loops, String keys) throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("rmqtt-bench");
-        try (LinkProxy proxy = new LinkProxy(roundTrip)) {
+        try (LinkProxy proxy = new LinkProxy(roundTrip);
+                Fleet fleet = new Fleet()) {
             Path library = SlowFsync.compile(directory, fsync);
             try (BenchCluster cluster = BenchCluster.start(jar, loops, keys, nodes -> prepare(nodes, proxy, library))) {
-                measure("leader", cluster.leader().mqttPort);
-                measure("follower", cluster.followerPort());
+                measure(fleet, "leader", cluster.leader().mqttPort);
+                measure(fleet, "follower", cluster.followerPort());
             }
         } finally {
             ProcessFolders.delete(directory);
@@ -50,20 +58,21 @@ final class WanBenchmark {
         }
     }
 
-    private void measure(String role, int port) throws IOException {
+    private static CompletableFuture<Latencies> visit(Device client, String id) {
+        return Requests.timed(() -> client.connect(Packets.connectPersistent(id)))
+                .thenCompose(connack -> Requests.timed(() -> client.subscribe("bench/" + id))
+                        .thenApply(suback -> new Latencies(connack, suback)));
+    }
+
+    private void measure(Fleet fleet, String role, int port) throws IOException {
         Histogram connack = new Histogram(3);
         Histogram suback = new Histogram(3);
         for (int i = -WARM_UP_CLIENTS; i < CLIENTS; i++) {
             String id = "wan-" + nextClient++;
-            try (MqttClient client = new MqttClient(port)) {
-                long start = System.nanoTime();
-                client.connect(id, false);
-                long connected = System.nanoTime();
-                client.subscribe("bench/" + id);
-                if (i >= 0) {
-                    suback.recordValue(System.nanoTime() - connected);
-                    connack.recordValue(connected - start);
-                }
+            Latencies latencies = fleet.await(() -> fleet.withSocket(port, client -> visit(client, id)));
+            if (i >= 0) {
+                connack.recordValue(latencies.connackNanos());
+                suback.recordValue(latencies.subackNanos());
             }
         }
         ClusterFigures.say(

@@ -88,10 +88,6 @@ public final class Packets {
         return packet(0x30 | flags, body);
     }
 
-    public static byte[] pubAck(int packetId) {
-        return new byte[] {0x40, 2, (byte) (packetId >> 8), (byte) packetId};
-    }
-
     public static byte[] ping() {
         return new byte[] {(byte) 0xC0, 0};
     }
