@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /** Measures the client state of a node for its {@link StateBudget}, and reports the result. Any thread, except {@link #sample}. */
 final class StateMeter implements StateBudget.Usage {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StateBudget.class);
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.memory.StateBudget");
 
     private static final int ALARM_PERCENT = 80;
     private static final int CLEAR_PERCENT = 75;

@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 class LoggerNamesIT {
     @ParameterizedTest
     @CsvSource({
+        "broker.StateMeter, memory.StateBudget",
         "cluster.peer.Detours, peer.Detours",
         "cluster.peer.FrameInbox, peer.FrameInbox",
         "cluster.peer.ItemIntake, peer.ItemIntake",
