@@ -9,6 +9,7 @@ import static org.rmqtt.test.support.Await.until;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +61,12 @@ class StateLimitTest {
         return node.broker.memory().state();
     }
 
+    /** The broker does so only once a second, and the index counts towards the limit. */
+    private void measureIndex() {
+        CompletableFuture.runAsync(node.broker.stateMeter()::sample, node.broker.systemLoop()::execute)
+                .join();
+    }
+
     private void delete(String clientId) {
         assertThat(node.broker.runtime().kick(clientId).toCompletableFuture().join())
                 .isTrue();
@@ -104,6 +111,7 @@ class StateLimitTest {
         while (granted < 5000
                 && !client.trySubscribe("site/" + granted + "/set").isError()) {
             granted++;
+            measureIndex();
         }
         assertThat(granted).isBetween(100, 1000);
         long weight = budget().replicated();
@@ -111,6 +119,7 @@ class StateLimitTest {
         crash(MESSAGE_BYTES);
         assertThat(budget().replicated()).isEqualTo(weight);
         TestClient resumed = node.resume("gateway");
+        measureIndex();
         assertThat(resumed.trySubscribe("a/b/c/d/e/f/g/h/".repeat(8))).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
         assertThat(node.broker
                         .runtime()
