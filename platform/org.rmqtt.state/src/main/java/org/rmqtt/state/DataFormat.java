@@ -31,7 +31,7 @@ public enum DataFormat {
             "RestartTurn"),
     NODE_PORT(
             BrokerState.FIRST_LEVEL,
-            "3fb4b370",
+            "556db2ee",
             "wire/peer.proto",
             "grpc/Hello",
             "PeerCalls",
