@@ -20,16 +20,19 @@ class PrivateKeysTest {
         return PrivateKeys.read(new KeyFile.Block(type, "", der), "");
     }
 
-    private static KeyPair rsa() throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
+    /** The size of an RSA key does not matter here, and the default one takes seconds. */
+    private static KeyPair generate(String algorithm) throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
+        if (algorithm.equals("RSA")) {
+            generator.initialize(1024);
+        }
         return generator.generateKeyPair();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "Ed25519"})
     void readsPkcs8(String algorithm) throws GeneralSecurityException {
-        KeyPair pair = KeyPairGenerator.getInstance(algorithm).generateKeyPair();
+        KeyPair pair = generate(algorithm);
 
         assertThat(read("PRIVATE KEY", pair.getPrivate().getEncoded())).isEqualTo(pair.getPrivate());
     }
@@ -37,23 +40,19 @@ class PrivateKeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "Ed25519", "DSA"})
     void knowsWhichPublicKeyIsItsOwn(String algorithm) throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
-        KeyPair pair = generator.generateKeyPair();
+        KeyPair pair = generate(algorithm);
 
         assertThat(PrivateKeys.isPair(pair.getPrivate(), pair.getPublic())).isTrue();
-        assertThat(PrivateKeys.isPair(
-                        pair.getPrivate(), generator.generateKeyPair().getPublic()))
+        assertThat(PrivateKeys.isPair(pair.getPrivate(), generate(algorithm).getPublic()))
                 .isFalse();
         String other = algorithm.equals("RSA") ? "EC" : "RSA";
-        assertThat(PrivateKeys.isPair(
-                        pair.getPrivate(),
-                        KeyPairGenerator.getInstance(other).generateKeyPair().getPublic()))
+        assertThat(PrivateKeys.isPair(pair.getPrivate(), generate(other).getPublic()))
                 .isFalse();
     }
 
     @Test
     void readsPkcs1() throws GeneralSecurityException {
-        KeyPair pair = rsa();
+        KeyPair pair = generate("RSA");
         byte[] pkcs8 = pair.getPrivate().getEncoded();
         // a 2048 bit key: 26 bytes of PKCS#8 come before the PKCS#1 structure
         byte[] pkcs1 = Arrays.copyOfRange(pkcs8, 26, pkcs8.length);

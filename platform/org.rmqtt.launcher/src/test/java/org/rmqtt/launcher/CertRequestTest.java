@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.launcher.init.Installer;
@@ -28,12 +29,30 @@ class CertRequestTest {
     @TempDir
     Path root;
 
-    private void init(String... nodes) throws IOException {
-        Path installDir = nodes.length == 0 ? root : Path.of("/srv/rmqtt");
+    /** The files of a single node. Tests copy them, because generating the keys takes seconds. */
+    @TempDir
+    static Path template;
+
+    @BeforeAll
+    static void createTemplate() throws IOException {
+        install(template, template);
+    }
+
+    private void init() throws IOException {
+        try (Stream<Path> files = Files.walk(template)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = root.resolve(template.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.writeString(copy, Files.readString(file).replace(template.toString(), root.toString()));
+            }
+        }
+    }
+
+    private static void install(Path directory, Path installDir, String... nodes) throws IOException {
         Setup setup = new Setup(
                 List.of("mqtt"), "admin", Optional.empty(), Optional.empty(), "file://a", List.of(nodes), installDir);
         new Installer(setup, (file, user, password) -> Files.writeString(file, user + ":hash\n"))
-                .install(root, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+                .install(directory, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     }
 
     private String cert(int exitCode, String line) throws Exception {
@@ -126,7 +145,7 @@ class CertRequestTest {
 
     @Test
     void anAddedNodeHasTheClustersNamesAndEachNodeGetsTheListenerAndTheCrl() throws Exception {
-        init("a", "b");
+        install(root, Path.of("/srv/rmqtt"), "a", "b");
         cert(0, "listen DIR --addr 0.0.0.0:9000");
         assertThat(root.resolve("b/rmqtt.toml")).content().contains("devices.client_crl = \"/srv/rmqtt/crl.pem\"");
         assertThat(cert(2, "listen DIR")).contains("already has listener.tls.devices");
