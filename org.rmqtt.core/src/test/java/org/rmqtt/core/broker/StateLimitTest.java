@@ -63,7 +63,7 @@ class StateLimitTest {
 
     /** The broker does so only once a second, and the index counts towards the limit. */
     private void measureIndex() {
-        CompletableFuture.runAsync(node.broker.stateMeter()::sample, node.broker.systemLoop()::execute)
+        CompletableFuture.runAsync(node.broker.stateMeter()::sample, node.broker.systemLoop())
                 .join();
     }
 
