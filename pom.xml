@@ -40,6 +40,7 @@
     <module>extensions/auth/org.rmqtt.auth.ldap</module>
     <module>extensions/auth/org.rmqtt.auth.sql</module>
     <module>extensions/auth/org.rmqtt.ban</module>
+    <module>extensions/auth/org.rmqtt.flapping</module>
     <module>extensions/messaging/org.rmqtt.cluster.broadcast</module>
     <module>extensions/messaging/org.rmqtt.topic</module>
     <module>extensions/auth/org.rmqtt.tenants</module>

@@ -1,6 +1,6 @@
 /** What operators ask of access control and do to it: explanations, bans, users. */
 @Export
-@Version("1.2.0")
+@Version("1.3.0")
 package org.rmqtt.api.access;
 
 import org.osgi.annotation.bundle.Export;

@@ -33,6 +33,7 @@ public final class KeySchema {
     private final Map<String, String> aliases = new LinkedHashMap<>();
     private final Map<String, KeySchema> lists = new LinkedHashMap<>();
     private final List<MoreKeys.RuleList> ruleLists = new ArrayList<>();
+    private final List<String> switchTables = new ArrayList<>();
     private final List<SettingsCheck> checks = new ArrayList<>();
     private final List<String> manual = new ArrayList<>();
     private boolean expandsVariables;
@@ -115,6 +116,7 @@ public final class KeySchema {
         for (MoreKeys.Alias alias : more.aliases()) {
             aliases.put(alias.name(), alias.of());
         }
+        switchTables.addAll(List.of(more.switchTables()));
         for (MoreKeys.RuleList rules : more.ruleLists()) {
             ruleLists.add(rules);
             keys.putIfAbsent(rules.name(), new DeclaredKey(rules.name(), new ValueType.Texts(), null, ""));
@@ -238,6 +240,11 @@ public final class KeySchema {
     /** See {@link MoreKeys#ruleLists}. */
     public List<MoreKeys.RuleList> ruleLists() {
         return List.copyOf(ruleLists);
+    }
+
+    /** See {@link MoreKeys#switchTables}. */
+    public List<String> switchTables() {
+        return List.copyOf(switchTables);
     }
 
     /** See {@link MoreKeys#checks}. */

@@ -42,6 +42,9 @@ public @interface MoreKeys {
     /** Lists whose items are TOML arrays. */
     RuleList[] ruleLists() default {};
 
+    /** Tables that enable something by being present. If one is empty in the file, the plug-in gets the defaults of its keys. */
+    String[] switchTables() default {};
+
     /** Other settings interfaces whose declarations apply too, before those of this one. */
     Class<?>[] include() default {};
 

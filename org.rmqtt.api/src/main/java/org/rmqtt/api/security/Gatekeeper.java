@@ -11,4 +11,9 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface Gatekeeper {
     /** Why a client may not connect; nothing if it may try. */
     Optional<AuthDecision.Deny> bars(ClientInfo client);
+
+    /** Called in place of the first {@link #bars} of a CONNECT, and thus once for each. Override it to count attempts. */
+    default Optional<AuthDecision.Deny> barsAttempt(ClientInfo client) {
+        return bars(client);
+    }
 }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -61,12 +62,22 @@ final class AuthenticationChain {
 
     /** Why a gatekeeper keeps a client out, or null. */
     static Refusal barred(Hooks hooks, ClientInfo client) {
+        return barred(hooks, client, Gatekeeper::bars);
+    }
+
+    /** The same for the first check of a CONNECT. */
+    static Refusal attemptBarred(Hooks hooks, ClientInfo client) {
+        return barred(hooks, client, Gatekeeper::barsAttempt);
+    }
+
+    private static Refusal barred(
+            Hooks hooks, ClientInfo client, BiFunction<Gatekeeper, ClientInfo, Optional<AuthDecision.Deny>> check) {
         if (client.connection().isInner()) {
             return null;
         }
         for (Guarded<Gatekeeper> each : hooks.gatekeepers().all()) {
             Optional<AuthDecision.Deny> deny =
-                    each.call(gatekeeper -> gatekeeper.bars(client).map(HookResults::decision), UNAVAILABLE);
+                    each.call(gatekeeper -> check.apply(gatekeeper, client).map(HookResults::decision), UNAVAILABLE);
             if (deny.isPresent()) {
                 return Refusal.of(deny.get());
             }

@@ -142,7 +142,7 @@ final class ConnectFlow {
                 && !services().retained().isAvailable()) {
             refusal = new Refusal(ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are disabled");
         } else if (refusal == null) {
-            refusal = AuthenticationChain.barred(services().hooks(), info);
+            refusal = AuthenticationChain.attemptBarred(services().hooks(), info);
         }
         if (refusal != null) {
             refuse(refusal);

@@ -209,6 +209,11 @@ final class FaultyPlugin
     }
 
     @Override
+    public Optional<AuthDecision.Deny> barsAttempt(ClientInfo client) {
+        return at("Gatekeeper.barsAttempt", Optional.empty());
+    }
+
+    @Override
     public long count() {
         return at("MessageStore.count", 7L);
     }

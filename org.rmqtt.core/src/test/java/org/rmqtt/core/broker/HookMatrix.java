@@ -104,6 +104,8 @@ final class HookMatrix {
                             "SUCCESS NO_MATCHING_SUBSCRIBERS 0")
                     .invalid(null, TOO_LONG),
             harmless("FilterInterceptor.restoresTopics", run -> run.deliver("old/t", "t"), DELIVERED),
+            refuses("Gatekeeper.barsAttempt", HookScenarios::connect)
+                    .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
             refuses("Gatekeeper.bars", HookScenarios::connect)
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
             row("MessageStore.count", HookScenarios::readGauge, "7", "0"),

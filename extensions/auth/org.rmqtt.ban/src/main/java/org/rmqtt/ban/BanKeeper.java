@@ -147,15 +147,11 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
         if (!isRead) {
             return Optional.of((AuthDecision.Deny) AuthDecision.UNAVAILABLE);
         }
-        if (!isBanned(client)) {
+        if (!table.bars(client, System.currentTimeMillis())) {
             return Optional.empty();
         }
         refused.increment();
         return Optional.of(BANNED);
-    }
-
-    private boolean isBanned(ClientInfo client) {
-        return table.bars(client, System.currentTimeMillis());
     }
 
     @Override
@@ -164,6 +160,15 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
                 .sorted(Comparator.comparingLong(BanRecord::stamp).reversed())
                 .map(BanRecord::ban)
                 .toList();
+    }
+
+    @Override
+    public Optional<Ban> find(Ban.Kind kind, String value) {
+        try {
+            return table.find(new Ban(kind, value, 0, ""), System.currentTimeMillis());
+        } catch (IllegalArgumentException noBanCanHaveIt) {
+            return Optional.empty();
+        }
     }
 
     @Override
@@ -196,13 +201,19 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
         return told;
     }
 
-    /** A rule wants a ban; what comes together is written together. */
-    private void propose(Ban ban) {
-        if (proposed.offer(ban)) {
-            thread.execute(this::takeProposed);
-        } else {
+    @Override
+    public CompletionStage<Boolean> propose(Ban ban) {
+        if (!isRead || !proposed.offer(ban)) {
             dropped.increment();
+            return CompletableFuture.completedFuture(false);
         }
+        return CompletableFuture.completedFuture(ban)
+                .thenApplyAsync(
+                        same -> {
+                            takeProposed();
+                            return table.find(ban, 0).filter(ban::equals).isPresent();
+                        },
+                        thread);
     }
 
     private void takeProposed() {
@@ -249,7 +260,9 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
     }
 
     private CompletableFuture<Void> announce(List<BanRecord> records) {
-        disconnect();
+        if (records.stream().map(BanRecord::ban).anyMatch(BanTable::disconnects)) {
+            disconnect();
+        }
         write();
         BanExchange others = exchange;
         return others == null ? CompletableFuture.completedFuture(null) : others.tell(records);
@@ -260,7 +273,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
         disconnectsAgain = isDisconnecting;
         if (!isDisconnecting) {
             isDisconnecting = true;
-            access.disconnect(this::isBanned, BANNED.reasonString())
+            access.disconnect(client -> table.disconnects(client, System.currentTimeMillis()), BANNED.reasonString())
                     .thenRunAsync(
                             () -> {
                                 isDisconnecting = false;

@@ -7,11 +7,14 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.rmqtt.api.access.Ban;
+import org.rmqtt.api.access.FlappingBans;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Network;
 
@@ -40,28 +43,47 @@ final class BanTable {
 
     /** Whether a client is banned. */
     boolean bars(ClientInfo client, long nowMillis) {
+        return matches(client, ban -> ban.untilMillis() > nowMillis);
+    }
+
+    /** Whether a ban also closes the connection that a client has. */
+    boolean disconnects(ClientInfo client, long nowMillis) {
+        return matches(client, ban -> ban.untilMillis() > nowMillis && disconnects(ban));
+    }
+
+    static boolean disconnects(Ban ban) {
+        return !ban.reason().startsWith(FlappingBans.REASON);
+    }
+
+    private boolean matches(ClientInfo client, Predicate<Ban> applies) {
         if (records.isEmpty()) {
             return false;
         }
         InetAddress address = client.address();
         for (int bits : sizes.keySet()) {
-            if (bits <= Network.bitsOf(address)
-                    && holds(new Key(Ban.Kind.IPADDR, new Network(address, bits)), nowMillis)) {
+            if (bits <= Network.bitsOf(address) && has(new Key(Ban.Kind.IPADDR, new Network(address, bits)), applies)) {
                 return true;
             }
         }
-        return holds(new Key(Ban.Kind.CLIENTID, client.clientId()), nowMillis)
-                || holds(new Key(Ban.Kind.USERNAME, client.username()), nowMillis);
+        return has(new Key(Ban.Kind.CLIENTID, client.clientId()), applies)
+                || has(new Key(Ban.Kind.USERNAME, client.username()), applies);
     }
 
     /** Whether the value of a ban is banned already. */
     boolean holds(Ban ban, long nowMillis) {
-        return holds(Key.of(ban), nowMillis);
+        return find(ban, nowMillis).isPresent();
     }
 
-    private boolean holds(Key key, long nowMillis) {
+    /** The active ban with the kind and value of another. */
+    Optional<Ban> find(Ban like, long nowMillis) {
+        return Optional.ofNullable(records.get(Key.of(like)))
+                .map(BanRecord::ban)
+                .filter(ban -> ban.untilMillis() > nowMillis);
+    }
+
+    private boolean has(Key key, Predicate<Ban> applies) {
         BanRecord found = records.get(key);
-        return found != null && found.ban().untilMillis() > nowMillis;
+        return found != null && applies.test(found.ban());
     }
 
     Stream<BanRecord> inForce(long nowMillis) {

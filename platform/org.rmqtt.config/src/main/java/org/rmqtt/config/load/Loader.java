@@ -114,8 +114,23 @@ public final class Loader {
                 file.values()
                         .forEach(
                                 (path, raw) -> plugin(plugin, path, raw, Source.FILE, part -> findings.at(file, part)));
+                switchTables(plugin, file);
             }
         });
+    }
+
+    /** An empty table has no value of its own, so the defaults of its keys stand for it. */
+    private void switchTables(String plugin, TomlFile file) {
+        Section known = catalog.of(plugin);
+        for (String table : known == null ? List.<String>of() : known.schema().switchTables()) {
+            for (DeclaredKey key : known.keys()) {
+                boolean isImplied =
+                        key.name().startsWith(table + ".") && file.places().isEmptyTable(table);
+                if (isImplied && !properties(plugin).containsKey(key.name())) {
+                    put(known.pid(), key.name(), key.absent(), Source.FILE, file.name());
+                }
+            }
+        }
     }
 
     // ---- rmqtt.toml

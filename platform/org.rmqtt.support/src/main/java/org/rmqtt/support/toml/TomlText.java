@@ -81,6 +81,12 @@ public final class TomlText {
         return entries;
     }
 
+    /** Whether a table has a header, but no value. */
+    public boolean isEmptyTable(String path) {
+        return lineOf(path) == 0
+                && headers.stream().anyMatch(header -> header.table().equals(path + "."));
+    }
+
     /** The value of a path. */
     public Optional<Entry> find(String path) {
         return entries.stream().filter(entry -> entry.path().equals(path)).findFirst();

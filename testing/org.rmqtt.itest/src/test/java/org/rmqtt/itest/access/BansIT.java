@@ -30,6 +30,66 @@ class BansIT {
     }
 
     @Test
+    void flappingBansBeforeAuthenticationAndClosesNoConnection() throws Exception {
+        String rules =
+                """
+                notify_on_every_refusal = true
+                allow_clientids = ['the monitor']
+                [by_clientid]
+                max_count = 4
+                window_time = '1h'
+                ban_time = '2h'
+                [by_username]
+                """;
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                        .plugin("rmqtt-http-api", "")
+                        .plugin("rmqtt-flapping", rules)
+                        .start();
+                Peer observer = Peer.of(5, "observer").connect(broker.port())) {
+            Api api = new Api(broker);
+            observer.subscribe("$SYS/brokers/+/flapping/#", 0);
+            assertThat(code(broker.port(), Peer.of(5, "pump/7 a"))).isZero();
+            assertThat(code(broker.port(), Peer.of(5, "pump/7 a"))).isZero();
+            try (Peer third = Peer.of(5, "pump/7 a").connect(broker.port())) {
+                assertThat(code(broker.port(), Peer.of(5, "pump/7 a"))).isEqualTo(BANNED);
+                assertThat(observer.receive().text())
+                        .contains(json("'event':'banned','dimension':'clientid','key':'pump/7 a'"), json("'count':4"));
+                assertThat(code(broker.port(), Peer.of(4, "pump/7 a"))).isEqualTo(5);
+                assertThat(observer.receive().text()).contains(json("'event':'refused'"));
+
+                // an operator's ban makes the node check all connections
+                try (Peer eve = connect(broker, "e", "eve", "")) {
+                    ban(api, "username", "eve", "1h");
+                    assertThat(eve.closedWith()).isEqualTo(ADMINISTRATIVE_ACTION);
+                }
+                third.ping();
+            }
+            assertThat(api.get("/flapping/banned?dimension=clientid").text())
+                    .contains(json("'available':true"), json("'last_clientid':'pump/7 a'"), json("'banned_count':1"));
+            assertThat(api.get("/metrics/sum").text())
+                    .contains(json("'conn.flapping.banned':1"), json("'conn.flapping.refused':2"));
+            assertThat(api.call("DELETE", "/flapping/banned?dimension=username&key=eve", null)
+                            .status())
+                    .isEqualTo(404);
+            assertThat(api.call("DELETE", "/flapping/banned?dimension=peerhost&key=x", null)
+                            .status())
+                    .isEqualTo(404);
+            assertThat(api.call("DELETE", "/flapping/banned?dimension=clientid&key=pump/7%20a", null)
+                            .status())
+                    .isEqualTo(200);
+            assertThat(observer.receive().topic()).isEqualTo("$SYS/brokers/1/flapping/unbanned");
+            assertThat(code(broker.port(), Peer.of(5, "pump/7 a"))).isZero();
+
+            // the empty table has the default limit, and the exemption is for client ids only
+            for (int attempt = 1; attempt <= 15; attempt++) {
+                assertThat(code(broker.port(), Peer.of(5, "the monitor").credentials("ada", "")))
+                        .isEqualTo(attempt < 15 ? 0 : BANNED);
+            }
+            assertThat(observer.receive().text()).contains(json("'dimension':'username'"));
+        }
+    }
+
+    @Test
     void theyDisconnectEndAndOutliveACrash() throws Exception {
         BrokerProcess.Builder node = BrokerProcess.in(directory).plugin("rmqtt-http-api", "");
         try (BrokerProcess broker = node.start();

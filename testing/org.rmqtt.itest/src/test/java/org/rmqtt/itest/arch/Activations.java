@@ -103,6 +103,7 @@ final class Activations {
             case "auth-sql" -> call("auth.sql.Database", "source", table().text("url"));
             case "auto-subscription" -> call("topic.rule.AutoFilter", "all", table());
             case "ban" -> create("ban.BanRules", config(), null, new LongAdder());
+            case "flapping" -> call("flapping.Rule", "all", table());
             case "cluster-broadcast" -> broadcast();
             case "cluster-raft" -> {
                 call("cluster.raft.settings.SettingsReader", "read", config(), 1L, directory);

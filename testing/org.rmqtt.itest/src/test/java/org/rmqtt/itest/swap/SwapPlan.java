@@ -51,6 +51,7 @@ record SwapPlan(String bundle, String toml, String change) {
                         + "/soak'\nauth_query = 'select password_hash from users where name = ${username}'",
                 "priority = %d");
         add(plans, "rmqtt-ban", "", "ban_time = '%ds'");
+        add(plans, "rmqtt-flapping", "by_clientid.max_count = 100000", "max_track = %d000");
         add(plans, "rmqtt-cluster-broadcast", node, "queue.max_messages = %d000");
         add(plans, "rmqtt-cluster-raft", raft, "raft.snapshot_entries = %d000");
         add(plans, "rmqtt-http-api", "", "max_row_limit = %d");

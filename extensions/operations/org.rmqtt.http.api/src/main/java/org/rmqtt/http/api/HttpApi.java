@@ -45,6 +45,7 @@ import org.osgi.service.metatype.MetaTypeService;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.access.Bans;
+import org.rmqtt.api.access.FlappingBans;
 import org.rmqtt.api.access.Users;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -75,6 +76,7 @@ import org.rmqtt.http.api.endpoints.ClientEndpoints;
 import org.rmqtt.http.api.endpoints.DeliveryEndpoints;
 import org.rmqtt.http.api.endpoints.DiagnosticArchive;
 import org.rmqtt.http.api.endpoints.Endpoints;
+import org.rmqtt.http.api.endpoints.FlappingEndpoints;
 import org.rmqtt.http.api.endpoints.ListenerEndpoints;
 import org.rmqtt.http.api.endpoints.MqttEndpoints;
 import org.rmqtt.http.api.endpoints.PluginForms;
@@ -184,6 +186,9 @@ public final class HttpApi implements ConfigurationListener {
     private volatile Bans bans;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile FlappingBans flapping;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile ClusterConfig clusterConfig;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
@@ -290,6 +295,7 @@ public final class HttpApi implements ConfigurationListener {
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
         new RmqttDelayedEndpoints(queries, runtime, executor).addTo(all);
         new TenantEndpoints(queries, runtime).addTo(all);
+        new FlappingEndpoints(() -> Optional.ofNullable(flapping)).addTo(all);
         new SpaceEndpoints(queries, runtime).addTo(all);
         new ThrottleEndpoint(queries, runtime::throttledClients).addTo(all);
         PluginForms forms = new PluginForms(context, queries, keys, () -> metatypes);

@@ -16,7 +16,7 @@ import org.rmqtt.http.api.http.Request;
 public final class NodeFigures {
     /** What is the same on all nodes, so that a sum takes the highest and does not add. */
     private static final Set<String> REPLICATED =
-            Set.of("topics", "routes", "retaineds", "cluster.copies", "cluster.copies.one");
+            Set.of("topics", "routes", "retaineds", "flapping_banned", "cluster.copies", "cluster.copies.one");
 
     private final BrokerRuntime runtime;
     private final Supplier<List<PluginFigures>> plugins;

@@ -223,6 +223,7 @@ public final class NodeActions {
         features.addProperty("delayed", true);
         features.addProperty("shared_subscription", plugins.isOn("rmqtt-shared-subscription"));
         features.addProperty("auto_subscription", plugins.isOn("rmqtt-auto-subscription"));
+        features.addProperty("flapping", plugins.isOn("rmqtt-flapping"));
         return features;
     }
 
