@@ -74,6 +74,20 @@ public interface BrokerRuntime {
     CompletionStage<Optional<ClientView>> client(String clientId);
 
     /**
+     * Lists the messages of a session of this node, or of the queue of a feed, without consuming them. Paging lists each message that stays in the
+     * session exactly once, whatever is delivered meanwhile. The cost of a page does not depend on its place in the queue.
+     *
+     * @param cursor empty for the first page, or {@link MessagePage#next}
+     * @param limit how many messages at most, from 1 to {@link MessagePage#MAX_ITEMS}
+     * @return completes on a loop; empty if this node has no such session. Fails with an {@link IllegalArgumentException} for a malformed cursor.
+     *     Fails with an {@link IllegalStateException} if the cursor is from before a restart or move of the session, or if the messages cannot be
+     *     read now. A storage that stops during the call may never complete it, so use a timeout
+     */
+    default CompletionStage<Optional<MessagePage>> browse(String clientId, String cursor, int limit) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
+    /**
      * Closes a client's connection with Administrative action (0x98) and ends its session, on whatever node of the cluster.
      *
      * @return completes with whether there was such a session, once this node knows that it has ended; fails if the log of

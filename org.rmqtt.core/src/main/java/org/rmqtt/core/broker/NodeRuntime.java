@@ -19,6 +19,7 @@ import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.broker.Destination;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.broker.HistogramView;
+import org.rmqtt.api.broker.MessagePage;
 import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.broker.SpaceOwner;
@@ -61,6 +62,7 @@ import org.rmqtt.core.retain.RetainedScan;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.session.BrokerMessages;
 import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.QueueBrowser;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionViews;
@@ -184,6 +186,14 @@ final class NodeRuntime implements BrokerRuntime {
         return session == null
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : SessionViews.of(session).thenApply(Optional::ofNullable);
+    }
+
+    @Override
+    public CompletionStage<Optional<MessagePage>> browse(String clientId, String cursor, int limit) {
+        Session session = broker.services().registry().get(clientId);
+        return session == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : QueueBrowser.browse(session, cursor, limit);
     }
 
     @Override

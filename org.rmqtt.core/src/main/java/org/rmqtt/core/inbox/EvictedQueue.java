@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class EvictedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(EvictedQueue.class);
 
-    private static final int RUN_BYTES = 32;
+    private static final int RUN_BYTES = 36;
     private static final int MARK_BYTES = 64;
 
     private final Inbox inbox;
@@ -35,12 +36,18 @@ public final class EvictedQueue {
     private NumberQueue scanned = new NumberQueue();
 
     private NumberQueue numbers = new NumberQueue();
+
+    /** The messages that {@link #read} has removed and not yet passed on; null if there are none. */
+    private @Nullable NumberQueue loading;
     /** The QoS 0 messages that have moved here with the session; null if there were none. */
     private @Nullable Set<Long> qos0;
 
     private long weight;
     private boolean hasShares;
     long recoveredBytes;
+
+    /** The record and the {@linkplain QueuePositions position} of a message. */
+    public record Slot(long number, int position) {}
 
     /** An empty queue for a persistent inbox. */
     public EvictedQueue(Inbox inbox) {
@@ -72,20 +79,24 @@ public final class EvictedQueue {
      *
      * @param isFirst whether it is older than all messages here, and not newer
      */
-    public boolean add(InboxEntry entry, boolean isFirst) {
+    public boolean add(InboxEntry entry, int position, boolean isFirst) {
         long number = entry.evict();
         if (number != 0 && isFirst) {
-            front().addFirst(number);
+            front().addFirst(number, position);
             hasShares |= entry.share() != null;
             weigh();
         } else if (number != 0) {
-            addLast(number, entry.share() != null);
+            addLast(number, position, entry.share() != null);
         }
         return number != 0;
     }
 
     void addLast(long number, boolean isBySharedSubscription) {
-        numbers.addLast(number);
+        addLast(number, inbox.positions().nextOdd(), isBySharedSubscription);
+    }
+
+    private void addLast(long number, int position, boolean isBySharedSubscription) {
+        numbers.addLast(number, position);
         hasShares |= isBySharedSubscription;
         weigh();
     }
@@ -111,7 +122,7 @@ public final class EvictedQueue {
         hasShares |= backlog.first() <= sharedUpTo;
         backlog.forEach(number -> {
             if (isLive.test(number)) {
-                numbers.addLast(number);
+                numbers.addLast(number, inbox.positions().nextOdd());
             }
         });
         weigh();
@@ -158,7 +169,10 @@ public final class EvictedQueue {
         RecordSet records = inbox.log().records();
         records.attachAsSource();
         List<RecordRef> wanted = new ArrayList<>(count);
+        NumberQueue removed = new NumberQueue();
+        loading = removed;
         for (int i = 0; i < count; i++) {
+            removed.addLast(front().first(), front().firstPosition());
             RecordRef record = records.get(removeFirst());
             if (record != null && journal == null && record.content() == null) {
                 inbox.log().drop(record.number());
@@ -166,11 +180,13 @@ public final class EvictedQueue {
                 wanted.add(record);
             }
         }
-        RecordReader.read(
-                journal, wanted, found -> inbox.journal().loop().execute(() -> taker.accept(load(wanted, found))));
+        RecordReader.read(journal, wanted, found -> inbox.journal()
+                .loop()
+                .execute(() -> taker.accept(load(removed, wanted, found))));
     }
 
-    private List<InboxEntry> load(List<RecordRef> wanted, List<StoredRecord> found) {
+    private List<InboxEntry> load(NumberQueue removed, List<RecordRef> wanted, List<StoredRecord> found) {
+        loading = null;
         InboxLog log = inbox.log();
         if (log.isSurrendered()) {
             return List.of();
@@ -181,7 +197,10 @@ public final class EvictedQueue {
         for (RecordRef record : wanted) {
             InboxEntry entry = null;
             if (next != null && next.number() == record.number()) {
-                entry = parse(next);
+                while (removed.first() != record.number()) {
+                    removed.removeFirst();
+                }
+                entry = parse(next, removed.firstPosition());
                 next = rest.hasNext() ? rest.next() : null;
             }
             if (entry == null) {
@@ -199,14 +218,56 @@ public final class EvictedQueue {
         return entries;
     }
 
-    private InboxEntry parse(StoredRecord record) {
+    private InboxEntry parse(StoredRecord record, int position) {
         try {
             KeptEntryProto proto = KeptProto.parseFrom(record.bytes()).getEntry();
             Message message = record.payload() == null ? WireMessages.decode(proto.getContent()) : record.payload();
-            return InboxEntry.recovered(inbox, record.number(), proto, message, record.isShared());
+            return InboxEntry.recovered(inbox, record.number(), position, proto, message, record.isShared());
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /**
+     * The first messages behind those whose positions pass a test, including the ones that are being read.
+     *
+     * @param dropped so many of the oldest that are being read do not count
+     */
+    public List<Slot> after(IntPredicate isPassed, int dropped, int max) {
+        List<Slot> slots = new ArrayList<>();
+        if (loading != null) {
+            loading.collectAfter(position -> false, slots, loading.size());
+            slots.subList(0, dropped).clear();
+            slots.removeIf(slot -> isPassed.test(slot.position()));
+        }
+        scanned.collectAfter(isPassed, slots, max);
+        numbers.collectAfter(isPassed, slots, max);
+        return slots.subList(0, Math.min(max, slots.size()));
+    }
+
+    /**
+     * Reads copies of messages, which stay evicted.
+     *
+     * @param taker gets them on the loop by their numbers, without those that are gone
+     * @return false if they cannot be read now: the journal is missing, or one has not been backfilled
+     */
+    public boolean peek(List<Slot> slots, Consumer<Map<Long, InboxEntry>> taker) {
+        RecordSet records = inbox.log().records();
+        Journal journal = inbox.journal().node().current();
+        List<RecordRef> wanted = slots.stream()
+                .map(slot -> records.get(slot.number()))
+                .filter(Objects::nonNull)
+                .toList();
+        if (wanted.stream().anyMatch(record -> record.kind() == RecordKind.ABSENT)
+                || (RecordReader.needsJournal(wanted) && (journal == null || !records.isCurrent()))) {
+            return false;
+        }
+        RecordReader.read(journal, wanted, found -> inbox.journal().loop().execute(() -> {
+            Map<Long, InboxEntry> entries = new HashMap<>();
+            found.forEach(record -> entries.put(record.number(), parse(record, 0)));
+            taker.accept(entries);
+        }));
+        return true;
     }
 
     /** Messages that a scan has read. They are still queued. */
@@ -228,16 +289,17 @@ public final class EvictedQueue {
         public List<InboxEntry> takeIf(Predicate<Message> test) {
             List<InboxEntry> taken = new ArrayList<>();
             while (inbox.log().isOpen() && numbers.size() > 0 && wanted.contains(numbers.first())) {
+                int position = numbers.firstPosition();
                 long number = numbers.removeFirst();
                 StoredRecord record = found.get(number);
-                InboxEntry entry = record == null ? null : parse(record);
+                InboxEntry entry = record == null ? null : parse(record, position);
                 if (entry != null
                         && test.test(entry.message())
                         && inbox.log().records().load(number, entry)) {
                     taken.add(entry);
                     unmark(number);
                 } else {
-                    scanned.addLast(number);
+                    scanned.addLast(number, position);
                 }
             }
             weigh();

@@ -54,6 +54,7 @@ public final class Inbox {
     private Checkpoints checkpoints;
     private UnloadedInflight unloaded;
     private DroppedNumbers dropped;
+    private QueuePositions positions;
 
     /**
      * An inbox that stores nothing yet.
@@ -85,6 +86,12 @@ public final class Inbox {
     DuplicateFilter duplicates() {
         duplicates = duplicates == null ? new DuplicateFilter(loop) : duplicates;
         return duplicates;
+    }
+
+    /** Numbers the messages of the queue, whether they are stored or not. */
+    public QueuePositions positions() {
+        positions = positions == null ? new QueuePositions() : positions;
+        return positions;
     }
 
     /** The QoS 2 messages that the client has published. */

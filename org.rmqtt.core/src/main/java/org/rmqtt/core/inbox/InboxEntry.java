@@ -47,6 +47,10 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     private final Share share;
     private int packetId;
     private long order;
+
+    /** Only for an entry that has been read back. */
+    private int position;
+
     private boolean isShared;
     private State state = State.UNWRITTEN;
     private long record;
@@ -79,7 +83,8 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     }
 
     /** An entry that has been read back. */
-    static InboxEntry recovered(Inbox inbox, long record, KeptEntryProto proto, Message message, boolean isShared) {
+    static InboxEntry recovered(
+            Inbox inbox, long record, int position, KeptEntryProto proto, Message message, boolean isShared) {
         List<Integer> ids = proto.getSubscriptionIdsList();
         InboxEntry entry = new InboxEntry(
                 inbox,
@@ -93,6 +98,7 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
                 null);
         entry.place(proto.getPacketId(), proto.getOrder());
         entry.isShared = isShared;
+        entry.position = position;
         entry.record = record;
         entry.state = State.RECOVERED;
         return entry;
@@ -142,6 +148,11 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     /** The packet identifier, which stays the same on every node and after a restart; 0 while the inbox is being recovered. */
     public int packetId() {
         return packetId;
+    }
+
+    /** The {@linkplain QueuePositions position} of an entry that has been read back. */
+    public int position() {
+        return position;
     }
 
     long order() {

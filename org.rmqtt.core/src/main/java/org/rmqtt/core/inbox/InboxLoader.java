@@ -351,7 +351,8 @@ public final class InboxLoader {
                         ? found.payload()
                         : WireMessages.decode(
                                 found.entry().getContent(), origin -> origins.computeIfAbsent(origin, same -> same));
-                InboxEntry entry = InboxEntry.recovered(inbox, number, found.entry(), message, found.isShared());
+                InboxEntry entry = InboxEntry.recovered(
+                        inbox, number, inbox.positions().nextOdd(), found.entry(), message, found.isShared());
                 log.records().load(number, entry);
                 entries.add(entry);
                 unrestoredBytes -= MessageHeader.of(message).size();

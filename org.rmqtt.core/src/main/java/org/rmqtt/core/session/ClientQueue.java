@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.event.DropReason;
@@ -311,6 +312,20 @@ final class ClientQueue implements Iterable<Queued> {
         far.bytes = far.unread() == 0 ? 0 : Math.max(0, far.bytes - FeedQueue.bytesOf(message));
     }
 
+    // ---- browsing: the three parts of the queue, each without the messages whose positions pass a test
+
+    Iterable<Queued> beforeEvicted(IntPredicate isPassed) {
+        return near.after(isPassed);
+    }
+
+    List<EvictedQueue.Slot> evictedAfter(IntPredicate isPassed, int max) {
+        return far == null ? List.of() : far.shelf.after(isPassed, far.reading == null ? 0 : far.reading.dropped, max);
+    }
+
+    Iterable<Queued> behindEvicted(IntPredicate isPassed) {
+        return far == null ? List.of() : far.late.after(isPassed);
+    }
+
     // ---- what does not fit into memory
 
     /** Others need memory: what the session has beyond its part is left to the journal, or goes, the oldest first. */
@@ -395,7 +410,7 @@ final class ClientQueue implements Iterable<Queued> {
         if (entry == null) {
             return false;
         }
-        boolean isLeft = entry.stored() != null && far.shelf.add(entry.stored(), isNext);
+        boolean isLeft = entry.stored() != null && far.shelf.add(entry.stored(), entry.position(), isNext);
         boolean isLost = entry.qos() == QoS.AT_MOST_ONCE;
         if (!isLeft && !isLost) {
             return false;

@@ -45,6 +45,9 @@ final class Inflight {
     /** Its position in the order of sending. Packet identifiers wrap, and so do not give that order. */
     long sequence;
 
+    /** Its {@link Queued#position}, which is odd; 0 if it has not come from the queue. */
+    int queuePosition;
+
     /** Whether it comes from recovery, so that its age is unknown. */
     boolean isRecovered;
     /** Whether it counts against the receive maximum of the present connection. */

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
@@ -75,6 +76,14 @@ public final class LeaseWindow {
     /** When the oldest one was published; 0 if there is none. */
     long oldestMillis() {
         return slots.isEmpty() ? 0 : slots.iterator().next().message().createdMillis();
+    }
+
+    /** The messages whose positions fail a test, the oldest first. */
+    Iterable<Queued> after(IntPredicate isPassed) {
+        return () -> slots.stream()
+                .map(slot -> slot.queued)
+                .filter(queued -> !isPassed.test(queued.position()))
+                .iterator();
     }
 
     /** Leases the first queued message; false if there is none, or no room. */

@@ -234,7 +234,7 @@ public final class Outbound {
                 && takeToken();
         InboxEntry kept = isStored ? store(message, qos, retain, subscriptionIds, share) : null;
         if (atOnce) {
-            if (write(message, qos, retain, subscriptionIds, frames, share, kept)) {
+            if (write(message, qos, retain, subscriptionIds, frames, share, kept, 0)) {
                 counters().delivered(message.createdMillis());
             }
         } else if (isMailbox) {
@@ -242,7 +242,9 @@ public final class Outbound {
                 sink.accept(message);
             }
         } else {
-            enqueue(held == null ? queue : held.live, new Queued(message, qos, retain, subscriptionIds, share, kept));
+            enqueue(
+                    held == null ? queue : held.live,
+                    new Queued(message, qos, retain, subscriptionIds, share, kept, nextPosition(qos)));
             if (queue.size() == 1) {
                 // there may be memory for it by now
                 drain();
@@ -294,7 +296,7 @@ public final class Outbound {
             InboxEntry entry = session.inbox().stores(qos) ? store(message, qos, false, subscriptionIds, share) : null;
             enqueue(
                     held == null ? queue : held.earlier,
-                    new Queued(message, qos, false, subscriptionIds, share, entry));
+                    new Queued(message, qos, false, subscriptionIds, share, entry, nextPosition(qos)));
             drain();
         }
     }
@@ -326,7 +328,8 @@ public final class Outbound {
             int[] subscriptionIds,
             SharedFrames frames,
             Share share,
-            InboxEntry kept) {
+            InboxEntry kept,
+            int queuePosition) {
         if (isWithheld(message)) {
             if (share != null || !isUnreadable(message)) {
                 SharedCopies.withheld(session, message, qos, share);
@@ -349,6 +352,7 @@ public final class Outbound {
         if (packetId != 0) {
             Inflight sent = new Inflight(packetId, message, qos, retain, subscriptionIds, share);
             sent.stored = kept;
+            sent.queuePosition = queuePosition;
             inflight.add(sent);
         } else {
             settle(kept);
@@ -372,8 +376,13 @@ public final class Outbound {
         }
     }
 
+    int nextPosition(QoS qos) {
+        return session.inbox().positions().next(qos);
+    }
+
+    /** Queues a message that has waited elsewhere. */
     void enqueue(Queued entry) {
-        enqueue(queue, entry);
+        enqueue(queue, entry.at(nextPosition(entry.qos())));
     }
 
     private void enqueue(ClientQueue line, Queued entry) {
@@ -509,7 +518,8 @@ public final class Outbound {
                         next.subscriptionIds(),
                         null,
                         next.share(),
-                        next.stored())) {
+                        next.stored(),
+                        next.position())) {
                     counters().delivered(next.message().createdMillis(), attachedMillis);
                 }
             } else {
@@ -535,7 +545,9 @@ public final class Outbound {
                 && inflight.window().makePlace(entry.packetId())
                 && takeToken()) {
             queue.take();
-            inflight.reserve(OutboundContent.inflightOf(entry));
+            Inflight reserved = OutboundContent.inflightOf(entry);
+            reserved.queuePosition = next.position();
+            inflight.reserve(reserved);
             clientEvents().delivered(session, next.message(), next.qos(), next.retain(), entry.packetId());
             counters().delivered(next.message().createdMillis(), attachedMillis);
             SharedCopies.settled(session, next.share());
@@ -547,6 +559,15 @@ public final class Outbound {
         return entry.isExpired(
                         now, policy == null ? Duration.ZERO : policy.expiry().message())
                 && (entry.message().isExpired(now) || !isRetained(entry.message()));
+    }
+
+    /** The age at which {@link #isExpired} holds for a message; -1 for never. */
+    long lifetimeMillis(Message message) {
+        if (message.properties().hasExpiry()) {
+            return Duration.ofSeconds(message.properties().expirySeconds()).toMillis();
+        }
+        Duration lifetime = policy == null ? Duration.ZERO : policy.expiry().message();
+        return lifetime.isZero() || isRetained(message) ? -1 : lifetime.toMillis();
     }
 
     /** Whether a message is the one that its topic retains now. */

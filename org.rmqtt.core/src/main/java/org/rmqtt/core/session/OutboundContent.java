@@ -35,6 +35,7 @@ record OutboundContent(Outbound outbound) {
 
     /** Takes the recovered content of the inbox; before the first connection. */
     void restore(RecoveredContent content) {
+        session().inbox().positions().newGeneration();
         // what came before the journal did is newer
         List<Queued> newer = new ArrayList<>();
         while (!queue().isEmpty()) {
@@ -67,7 +68,7 @@ record OutboundContent(Outbound outbound) {
         }
         window().restore(sent, content.lastPacketId());
         sent.forEach(outbound.memory()::sent);
-        newer.forEach(queued -> queue().put(persisted(queued)));
+        newer.forEach(queued -> queue().put(persisted(queued.at(outbound.nextPosition(queued.qos())))));
         // a backlog is known only by its numbers, so its QoS 0 messages would push out acknowledged ones
         if (!session().inbox().log().hasBacklog()) {
             queue().trim();
@@ -147,7 +148,7 @@ record OutboundContent(Outbound outbound) {
         }
         InboxEntry entry = entryOf(queued);
         inbox.append(entry, inflight().nextPacketId(), true);
-        return Queued.of(entry);
+        return queued.storedAs(entry);
     }
 
     private InboxEntry entryOf(Queued queued) {
@@ -192,6 +193,7 @@ record OutboundContent(Outbound outbound) {
     }
 
     void replace(SessionContent content) {
+        session().inbox().positions().newGeneration();
         List<Queued> before = new ArrayList<>();
         queue().forEach(before::add);
         queue().clear();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.rmqtt.core.env.Environment;
 
 /**
@@ -88,9 +89,14 @@ final class OutboundWindow {
 
     /** All entries in the order in which they were first sent. */
     List<Inflight> inOrder() {
+        return inOrder(inflight -> true);
+    }
+
+    /** The same for those that pass a test. */
+    List<Inflight> inOrder(Predicate<Inflight> isWanted) {
         List<Inflight> entries = new ArrayList<>(size);
         for (Inflight inflight : ring) {
-            if (inflight != null) {
+            if (inflight != null && isWanted.test(inflight)) {
                 entries.add(inflight);
             }
         }

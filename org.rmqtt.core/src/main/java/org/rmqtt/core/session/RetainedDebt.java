@@ -247,7 +247,7 @@ final class RetainedDebt {
                     return false;
                 }
             } else {
-                outbound.write(message, qos, true, next.subscriptionIds(), null, null, null);
+                outbound.write(message, qos, true, next.subscriptionIds(), null, null, null, 0);
             }
         }
         if (!replays.isEmpty() && account.suspend(WorkAccount.sourceOf(session.client()), outbound::drain)) {

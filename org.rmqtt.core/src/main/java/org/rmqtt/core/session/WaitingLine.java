@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -213,9 +214,33 @@ final class WaitingLine implements Iterable<Queued> {
     /** All messages, the oldest first. */
     @Override
     public Iterator<Queued> iterator() {
+        return iterator(0);
+    }
+
+    /** The messages behind the leading ones whose positions pass a test. It seeks by binary search. */
+    Iterable<Queued> after(IntPredicate isPassed) {
+        int low = 0;
+        int high = span;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            int next = middle;
+            while (next < high && entries[slot(next)] == null) {
+                next++;
+            }
+            if (next < high && isPassed.test(entries[slot(next)].position())) {
+                low = next + 1;
+            } else {
+                high = middle;
+            }
+        }
+        int start = low;
+        return () -> iterator(start);
+    }
+
+    private Iterator<Queued> iterator(int start) {
         return size == 0
                 ? Collections.emptyIterator()
-                : IntStream.range(0, span)
+                : IntStream.range(start, span)
                         .mapToObj(i -> entries[slot(i)])
                         .filter(Objects::nonNull)
                         .iterator();
