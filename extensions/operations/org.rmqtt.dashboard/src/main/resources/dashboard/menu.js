@@ -1,6 +1,7 @@
 // All pages, by their names behind #.
 import { bans, users } from "/dashboard/pages/access.js";
 import { alarms } from "/dashboard/pages/alarms.js";
+import { backlog } from "/dashboard/pages/backlog.js";
 import { bridges } from "/dashboard/pages/bridges.js";
 import { client } from "/dashboard/pages/client.js";
 import { clients, stored } from "/dashboard/pages/clients.js";
@@ -55,5 +56,6 @@ export const menu = [
 
 export const pages = Object.assign(
   { client: page("Client", client), letters: page("Dead letters", deadLetters, "operate"), remedy: page("What to do", remedy) },
+  { backlog: page("Queued messages", backlog, "operate") },
   ...menu,
 );

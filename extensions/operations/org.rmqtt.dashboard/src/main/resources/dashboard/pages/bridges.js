@@ -4,6 +4,7 @@ import { el } from "/dashboard/dom.js";
 import { bytes, duration, number } from "/dashboard/format.js";
 import { button, risky, tell } from "/dashboard/forms.js";
 import { nodeName } from "/dashboard/nodes.js";
+import { backlogLink } from "/dashboard/pages/backlog.js";
 import { addBridge, editBridge } from "/dashboard/pages/bridge-form.js";
 import { kindOf } from "/dashboard/pages/bridge-kinds.js";
 import { skipButton } from "/dashboard/pages/dead-letters.js";
@@ -21,6 +22,7 @@ function buttons(row) {
     may("administer") && Boolean(kindOf(row.plugin)) && button("Edit", () => editBridge(row, path)),
     button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
     button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
+    row.queue_messages > 0 && backlogLink({ plugin: row.plugin, name: row.name }),
     row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
     row.queue_messages > 0 && skipButton(path),
     may("administer") && row.queue_messages > 0 && risky("Purge the queue", question, () => call("DELETE", path + "/queue")),

@@ -6,6 +6,7 @@ import { ask, button, field, qos, risky } from "/dashboard/forms.js";
 import { nodeName } from "/dashboard/nodes.js";
 import { banFields, bansOf } from "/dashboard/pages/access.js";
 import { causesOf } from "/dashboard/pages/alarms.js";
+import { backlogLink } from "/dashboard/pages/backlog.js";
 import { presence } from "/dashboard/pages/clients.js";
 import { throttleTable } from "/dashboard/pages/throttled.js";
 import { actions, excerpt, group, heading, link, list, long, missing, note, short, table, warning, yesOrNo } from "/dashboard/views.js";
@@ -64,13 +65,19 @@ const queue = (session) => ({
 });
 
 function groups(session) {
+  const canBrowse = may(session.clientid.startsWith("$rmqtt/") ? "administer" : "operate");
   const isStuck = session.connected && session.mqueue_len > 0 && session.inflight >= session.max_inflight;
   return el(
     "div",
     { class: "grid" },
     group("Connection", list("facts", connection(session))),
     group("Session", list("facts", lifetime(session))),
-    group("Queue", list("facts", queue(session)), isStuck && warning(t("In-flight window is full ({0}/{1}): the client is not acknowledging.", session.inflight, session.max_inflight))),
+    group(
+      "Queue",
+      list("facts", queue(session)),
+      isStuck && warning(t("In-flight window is full ({0}/{1}): the client is not acknowledging.", session.inflight, session.max_inflight)),
+      canBrowse && actions(backlogLink({ id: session.clientid })),
+    ),
   );
 }
 

@@ -4,6 +4,7 @@ import { el } from "/dashboard/dom.js";
 import { bytes, duration, number } from "/dashboard/format.js";
 import { button, risky } from "/dashboard/forms.js";
 import { nodeName } from "/dashboard/nodes.js";
+import { backlogLink } from "/dashboard/pages/backlog.js";
 import { skipButton } from "/dashboard/pages/dead-letters.js";
 import { listEverywhere, startEverywhere } from "/dashboard/pages/plugins.js";
 import { addTable, deleteTable, editTable, tableNamed } from "/dashboard/pages/tables.js";
@@ -40,7 +41,7 @@ function unconfigured(row) {
   return [
     el("h2", {}, row.name, " ", badge("amber", t("not configured"))),
     note("This queue is no longer in the configuration, but still collects messages."),
-    may("administer") && actions(risky("Delete", deletion(row), () => call("DELETE", path(row)))),
+    may("operate") && actions(backlogLink({ queue: row.name }), may("administer") && risky("Delete", deletion(row), () => call("DELETE", path(row)))),
   ];
 }
 
@@ -65,6 +66,7 @@ function configured(row) {
     }),
     actions(
       may("administer") && button("Edit", () => withTable(row, editTable)),
+      may("operate") && row.messages > 0 && backlogLink({ queue: row.name }),
       may("operate") && row.dead_letters > 0 && link(t("Dead letters"), "letters", { queue: row.name }, { class: "button" }),
       may("operate") && row.messages > 0 && skipButton(path(row)),
       may("administer") && row.messages > 0 && risky("Purge the queue", question, () => call("DELETE", path(row) + "/messages")),

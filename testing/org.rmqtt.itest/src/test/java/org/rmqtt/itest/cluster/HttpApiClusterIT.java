@@ -28,6 +28,8 @@ import org.rmqtt.itest.fixture.Api.Answer;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.test.support.Await;
 
 /** The HTTP API of three nodes: what it says of all of them, and what is left when one stands still. */
@@ -95,6 +97,7 @@ class HttpApiClusterIT {
                         .replace("{listener}", "tcp.external"))
                 .map(path -> path.replaceAll("\\{(name|trace)}", "unknown"))
                 .map(path -> path.replace("/errors", "/errors?clientid=two")
+                        .replace("/sessions/messages", "/sessions/messages?clientid=two")
                         .replace("/detail", "/detail?node_id=3&topic=a&expired_time=1")
                         .replace("/explain", "/explain?clientid=one&topic=a/b"))
                 .toList();
@@ -114,7 +117,7 @@ class HttpApiClusterIT {
         for (String path : ofAll) {
             // the client is on the silent node, which alone knows it; no node has a bridge, queue, trace or delayed
             // message
-            int wanted = path.startsWith("/clients/two")
+            int wanted = path.startsWith("/clients/two") || path.startsWith("/sessions/messages")
                     ? 500
                     : path.matches("/(bridges|queues|traces|delayed_publishs)/.*") ? 404 : 200;
             assertThat(answers.get(path).status())
@@ -129,6 +132,24 @@ class HttpApiClusterIT {
             assertThat(answers.get(path.replace("{id}", "3")).status())
                     .as(path)
                     .isIn(200, path.contains("health") ? 503 : 200);
+        }
+    }
+
+    private static void browsesASessionOfAnotherNode(Api api) throws Exception {
+        try (Peer slow = Peer.of(5, "slow")
+                .props(Props.none().number(Props.RECEIVE_MAXIMUM, 1))
+                .connect(nodes.port(1))) {
+            slow.subscribe("slow", 1);
+            slow.publish("slow", 1, "text");
+            slow.publish("slow", 1, "\0");
+            String path = "/sessions/messages?clientid=slow&limit=1";
+            JsonObject first = api.get(path).object();
+            assertThat(first.toString()).contains("\"state\":\"in_flight\",\"node_id\":1", "\"payload\":\"text\"");
+            assertThat(api.get(path + "&cursor=" + first.get("next").getAsString())
+                            .text())
+                    .contains("\"state\":\"queued\"", "\"encoding\":\"base64\",\"payload\":\"AA==\"", "\"next\":null");
+            assertThat(api.get(path + "&cursor=x").status()).isEqualTo(400);
+            assertThat(api.call("DELETE", "/clients/slow", null).status()).isEqualTo(200);
         }
     }
 
@@ -147,6 +168,7 @@ class HttpApiClusterIT {
             assertThat(api.get("/clients/two").object().get("node_id").getAsInt())
                     .isEqualTo(2);
             assertThat(rows(api.get("/routes/a/b"))).hasSize(2);
+            browsesASessionOfAnotherNode(api);
             api.await(
                     "/stats/sum",
                     answer -> answer.object()

@@ -11,6 +11,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 
 /** The dashboard in a real browser. Pictures of the pages are kept in {@code target/pictures}. */
 @Tag("long")
@@ -128,8 +129,24 @@ class DashboardIT {
                 worker.publish("shop/7/order", 1, order);
                 worker.ack(4, worker.receive().id(), order.startsWith("<") ? 0x99 : 0);
             }
-            worker.publish("shop/7/order", 1, "unacknowledged");
+            worker.publish(
+                    "shop/7/order",
+                    1,
+                    "<i>unacknowledged",
+                    Props.none()
+                            .number(Props.MESSAGE_EXPIRY, 3600)
+                            .text(Props.CONTENT_TYPE, "text/html")
+                            .user("shop", "7"));
             worker.receive();
+            browser.click("//nav//a[.='Clients']")
+                    .click("//td//a[.='worker']")
+                    .click("//a[.='Browse messages']")
+                    .awaitText("<i>unacknowledged")
+                    .click("//nav//a[.='Queues']")
+                    .click("//article//a[.='Browse messages']")
+                    .awaitText("Leased")
+                    .awaitText("shop: 7")
+                    .picture("backlog");
             browser.click("//nav//a[.='Queues']")
                     .awaitText("queue orders has dead letters")
                     .picture("queues")

@@ -64,11 +64,29 @@ class QueueApiIT {
                         "rmqtt_queue_redelivered_total{")
                 .doesNotContain("Metric queue");
 
+        browse(depth);
+
         long dropsBefore = fullQueueDrops();
         assertThat(api.call("DELETE", QUEUE + "/messages", null).text()).isEqualTo("{\"dropped\":" + depth + "}");
         awaitMetric("messages", 0);
         awaitAlarms();
         assertThat(fullQueueDrops()).as("a purge is no overflow").isEqualTo(dropsBefore);
+    }
+
+    private void browse(long depth) throws Exception {
+        JsonObject first = api.get(QUEUE + "/messages?limit=1&max_payload=1").object();
+        assertThat(first.get("items").toString())
+                .contains(
+                        "\"topic\":\"watched/a\"",
+                        "\"bytes\":2,\"truncated\":true,\"encoding\":\"plain\",\"payload\":\"n\"");
+        JsonObject rest = api.get(
+                        QUEUE + "/messages?cursor=" + first.get("next").getAsString())
+                .object();
+        assertThat(rest.getAsJsonArray("items")).hasSize((int) depth - 1);
+        assertThat(rest.get("next").isJsonNull()).isTrue();
+        assertThat(api.get(QUEUE + "/messages?cursor=1.x").status()).isEqualTo(400);
+        assertThat(api.get(QUEUE + "/messages?cursor=1.2-0-0-0-0").status()).isEqualTo(409);
+        assertThat(api.get("/queues/unknown/messages").status()).isEqualTo(404);
     }
 
     private long fullQueueDrops() throws Exception {

@@ -72,6 +72,7 @@ import org.rmqtt.http.api.endpoints.AccessEndpoints;
 import org.rmqtt.http.api.endpoints.BackupArchive;
 import org.rmqtt.http.api.endpoints.BridgeConfigEndpoints;
 import org.rmqtt.http.api.endpoints.BridgeTestEndpoint;
+import org.rmqtt.http.api.endpoints.BrowseEndpoints;
 import org.rmqtt.http.api.endpoints.ClientEndpoints;
 import org.rmqtt.http.api.endpoints.DeliveryEndpoints;
 import org.rmqtt.http.api.endpoints.DiagnosticArchive;
@@ -297,6 +298,7 @@ public final class HttpApi implements ConfigurationListener {
         new TenantEndpoints(queries, runtime).addTo(all);
         new FlappingEndpoints(() -> Optional.ofNullable(flapping)).addTo(all);
         new SpaceEndpoints(queries, runtime).addTo(all);
+        new BrowseEndpoints(queries, runtime).addTo(all);
         new ThrottleEndpoint(queries, runtime::throttledClients).addTo(all);
         PluginForms forms = new PluginForms(context, queries, keys, () -> metatypes);
         forms.addTo(all);
