@@ -1,8 +1,10 @@
 package org.rmqtt.core.session;
 
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.rmqtt.core.inbox.QueuePositions;
 
 /** How far the messages of a session have been listed: the last key of each series. The key of a message never changes. */
@@ -20,21 +22,23 @@ final class BrowseCursor {
     }
 
     /** Identifies a message. */
-    record Key(Series series, long value) {}
+    record MessageKey(Series series, long value) {}
 
     private static final int RADIX = 36;
 
     private final long generation;
-    private final long[] last;
+    private final Map<Series, Long> last = new EnumMap<>(Series.class);
 
-    private BrowseCursor(long generation, long[] last) {
+    private BrowseCursor(long generation) {
         this.generation = generation;
-        this.last = last;
+        for (Series series : Series.values()) {
+            last.put(series, 0L);
+        }
     }
 
     /** Before the first message. */
     static BrowseCursor start(long generation) {
-        return new BrowseCursor(generation, new long[Series.values().length]);
+        return new BrowseCursor(generation);
     }
 
     /** Reads what {@link #toString} has written, or throws an {@link IllegalArgumentException}. */
@@ -45,25 +49,30 @@ final class BrowseCursor {
         if (parts.length != 1 + Series.values().length) {
             throw new IllegalArgumentException("not a cursor");
         }
-        return new BrowseCursor(parts[0], Arrays.copyOfRange(parts, 1, parts.length));
+        BrowseCursor cursor = new BrowseCursor(parts[0]);
+        int next = 1;
+        for (Series series : Series.values()) {
+            cursor.last.put(series, parts[next++]);
+        }
+        return cursor;
     }
 
     long generation() {
         return generation;
     }
 
-    boolean hasPassed(Key key) {
-        return key.value() <= last[key.series().ordinal()];
+    boolean hasPassed(MessageKey key) {
+        return key.value() <= last.getOrDefault(key.series(), 0L);
     }
 
-    void pass(Key key) {
-        last[key.series().ordinal()] = key.value();
+    void pass(MessageKey key) {
+        last.put(key.series(), key.value());
     }
 
     @Override
     public String toString() {
-        return LongStream.concat(LongStream.of(generation), Arrays.stream(last))
-                .mapToObj(part -> Long.toUnsignedString(part, RADIX))
+        return Stream.concat(Stream.of(generation), last.values().stream())
+                .map(part -> Long.toUnsignedString(part, RADIX))
                 .collect(Collectors.joining("-"));
     }
 }

@@ -18,7 +18,7 @@ import org.rmqtt.core.inbox.EvictedQueue;
 import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.inbox.QueuePositions;
 import org.rmqtt.core.limits.memory.LoopMemory;
-import org.rmqtt.core.session.BrowseCursor.Key;
+import org.rmqtt.core.session.BrowseCursor.MessageKey;
 import org.rmqtt.core.session.BrowseCursor.Series;
 import org.rmqtt.core.topic.DirectTopics;
 
@@ -107,7 +107,7 @@ public final class QueueBrowser {
 
     private boolean addUnreleased() {
         for (int packetId : session.unreleased().toList().stream().sorted().toList()) {
-            Key key = new Key(Series.RECEIVED, packetId);
+            MessageKey key = new MessageKey(Series.RECEIVED, packetId);
             if (!cursor.hasPassed(key) && !add(key, withoutMessage(State.AWAITING_PUBREL, packetId))) {
                 return false;
             }
@@ -145,7 +145,7 @@ public final class QueueBrowser {
         return true;
     }
 
-    private boolean add(Key key, Item item) {
+    private boolean add(MessageKey key, Item item) {
         if (isFull()) {
             return false;
         }
@@ -159,7 +159,7 @@ public final class QueueBrowser {
     private void addEvicted(List<EvictedQueue.Slot> slots, Map<Long, InboxEntry> found) {
         for (EvictedQueue.Slot slot : slots) {
             InboxEntry entry = found.get(slot.number());
-            Key key = keyOf(slot.position());
+            MessageKey key = keyOf(slot.position());
             if (entry == null) {
                 missing++;
                 cursor.pass(key);
@@ -179,12 +179,12 @@ public final class QueueBrowser {
         return cursor.hasPassed(keyOf(position));
     }
 
-    private Key keyOf(int position) {
-        return new Key(QueuePositions.isEven(position) ? Series.EVEN : Series.ODD, positions.expand(position));
+    private MessageKey keyOf(int position) {
+        return new MessageKey(QueuePositions.isEven(position) ? Series.EVEN : Series.ODD, positions.expand(position));
     }
 
-    private Key keyOf(Inflight sent) {
-        return sent.queuePosition == 0 ? new Key(Series.SENT, sent.sequence) : keyOf(sent.queuePosition);
+    private MessageKey keyOf(Inflight sent) {
+        return sent.queuePosition == 0 ? new MessageKey(Series.SENT, sent.sequence) : keyOf(sent.queuePosition);
     }
 
     private static Item withoutMessage(State state, int packetId) {
