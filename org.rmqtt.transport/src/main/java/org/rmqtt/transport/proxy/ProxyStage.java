@@ -84,7 +84,8 @@ public final class ProxyStage extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException) {
-            refused.accept("invalid or missing PROXY header: " + cause.getMessage());
+            // the decoder's message quotes the input, which may be a CONNECT with a password
+            refused.accept("invalid or missing PROXY header");
         }
         ctx.close();
     }
