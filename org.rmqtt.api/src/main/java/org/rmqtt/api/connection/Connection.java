@@ -27,6 +27,9 @@ public interface Connection {
     /** Sets what the CONNECT negotiated; called once, before anything but CONNACK or AUTH is sent. */
     void negotiated(Negotiated parameters);
 
+    /** Reports why the CONNECT is not accepted, for {@link ListenerInfo#refusedClients()}. Nothing is sent to the client. */
+    default void refused(String reason) {}
+
     /**
      * Sends a packet. A Reason String or User Properties that would make it larger than the client's Maximum Packet Size
      * are left out [MQTT5-3.1.2-24].

@@ -2,6 +2,7 @@ package org.rmqtt.api.connection;
 
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -28,6 +29,21 @@ public interface ListenerInfo {
 
     /** How many were closed at once because a limit was reached. */
     long refused();
+
+    /** How many connections were refused for any reason, from a limit or a failed TLS handshake to a wrong password. */
+    default long refusedTotal() {
+        return refused();
+    }
+
+    /** The clients that were refused recently. The list is bounded. */
+    default List<RefusedClient> refusedClients() {
+        return List.of();
+    }
+
+    /** How many refusals were evicted from {@link #refusedClients()} because it was full. */
+    default long evictedRefusals() {
+        return 0;
+    }
 
     /** Whether it lets clients in that have neither credentials nor a certificate. */
     default boolean admitsAnybody() {

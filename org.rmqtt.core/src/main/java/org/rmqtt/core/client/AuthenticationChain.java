@@ -38,8 +38,13 @@ final class AuthenticationChain {
      * @param decision Allow or Deny
      * @param by the bundle that has decided; null if the listener has
      * @param version that of the authenticators who were asked
+     * @param isFallback whether the decision holds only because no authenticator knows the client
      */
-    record Outcome(AuthDecision decision, String by, int version) {}
+    record Outcome(AuthDecision decision, String by, int version, boolean isFallback) {
+        Outcome(AuthDecision decision, String by, int version) {
+            this(decision, by, version, false);
+        }
+    }
 
     AuthenticationChain(Hooks hooks, ClientInfo client) {
         this.hooks = hooks;
@@ -171,7 +176,7 @@ final class AuthenticationChain {
         boolean counts = unknown.otherwise() instanceof AuthDecision.Deny
                 || unknown.otherwise() instanceof AuthDecision.Allow && authenticators.length == 1;
         if (otherwise == null && counts) {
-            otherwise = new Outcome(unknown.otherwise(), by, version);
+            otherwise = new Outcome(unknown.otherwise(), by, version, true);
         }
         return null;
     }
@@ -179,6 +184,6 @@ final class AuthenticationChain {
     private Outcome nobodyKnows() {
         return otherwise != null
                 ? otherwise
-                : new Outcome(allowsAnonymous() ? AuthDecision.ALLOW : NOBODY_KNOWS, null, version);
+                : new Outcome(allowsAnonymous() ? AuthDecision.ALLOW : NOBODY_KNOWS, null, version, true);
     }
 }

@@ -512,6 +512,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             disconnects().onViolation(reason, detail);
         } else if (state == State.CONNECTING) {
             state = State.CLOSED;
+            connection.refused(detail);
             connecting.onClosed();
             connection.close(null);
         }

@@ -209,7 +209,7 @@ final class ConnectFlow {
 
     private void authenticated(AuthenticationChain.Outcome login) {
         if (login.decision() instanceof AuthDecision.Deny deny) {
-            refuse(Refusal.of(deny));
+            refuse(Refusal.of(deny), LoginFailure.explain(login, deny, info.username(), connect.password() != null));
             return;
         }
         slot.onAuthenticated();
@@ -613,6 +613,12 @@ final class ConnectFlow {
     }
 
     void refuse(Refusal refusal) {
+        refuse(refusal, refusal.detail());
+    }
+
+    /** The explanation is for the operator. The client must not learn, for example, which user names exist. */
+    private void refuse(Refusal refusal, String explanation) {
+        connection.refused(explanation);
         client.refused();
         count(refusal.reason());
         if (slot != null && isAuthError(refusal.reason())) {

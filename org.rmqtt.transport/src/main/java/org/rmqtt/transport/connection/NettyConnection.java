@@ -33,6 +33,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.overload.FairSlots;
 import org.rmqtt.api.packet.ConnAck;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.transport.codec.decode.CodecViolation;
 import org.rmqtt.transport.codec.encode.DirectMemory;
@@ -60,7 +61,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private final ConnectionGate gate;
     private final FlushQueues flushQueues;
     private final FairSlots handshakeSlots;
-    private final Runnable onNegotiated;
+    private final ConnectObserver observer;
     private Channel channel;
     private Output output;
     private PacketWriter writer;
@@ -94,7 +95,6 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
      * A connection that opens when it is added to the pipeline of its channel.
      *
      * @param loop the loop that owns the channel's event loop
-     * @param onNegotiated runs when the core has accepted the CONNECT
      */
     public NettyConnection(
             ConnectionInfo info,
@@ -102,13 +102,13 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             ConnectionGate gate,
             FlushQueues flushQueues,
             FairSlots handshakeSlots,
-            Runnable onNegotiated) {
+            ConnectObserver observer) {
         this.info = info;
         this.loop = loop;
         this.gate = gate;
         this.flushQueues = flushQueues;
         this.handshakeSlots = handshakeSlots;
-        this.onNegotiated = onNegotiated;
+        this.observer = observer;
     }
 
     @Override
@@ -161,6 +161,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
         if (streams != null) {
             streams.received(packet);
         }
+        if (packet instanceof Connect connect) {
+            observer.onConnect(connect);
+        }
         handler.onPacket(packet);
     }
 
@@ -180,6 +183,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
         // unread.
         if (inbound.version() == null && violation.reason() != ReasonCode.PACKET_TOO_LARGE) {
             LOG.debug("Connection {} from {} closed: not MQTT: {}", id, info.remoteText(), violation.detail());
+            refused("the client did not send an MQTT CONNECT: " + violation.detail());
             startClosing(true);
             return;
         }
@@ -344,7 +348,12 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             // a failed write then shuts down only the output
             channel.config().setAutoClose(false);
         }
-        onNegotiated.run();
+        observer.onAccepted();
+    }
+
+    @Override
+    public void refused(String reason) {
+        observer.onRefused(reason);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.SessionLoop;
@@ -83,6 +84,9 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     }
 
     private void refuse(Channel channel, String reason) {
+        if (channel.remoteAddress() instanceof InetSocketAddress remote) {
+            listener.history().add(remote.getAddress(), null, null, reason);
+        }
         channel.unsafe().closeForcibly();
         long now = System.nanoTime();
         if (now - lastWarning >= WARN_NANOS) {

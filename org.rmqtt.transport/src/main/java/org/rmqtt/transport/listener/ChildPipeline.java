@@ -11,9 +11,12 @@ import java.util.Objects;
 import org.rmqtt.api.connection.ClientCertificate;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.security.Network;
+import org.rmqtt.transport.connection.ConnectObserver;
 import org.rmqtt.transport.connection.NettyConnection;
 import org.rmqtt.transport.connection.TlsRecords;
+import org.rmqtt.transport.listener.ProtocolMismatchDetector.Protocol;
 import org.rmqtt.transport.proxy.ProxyHeader;
 import org.rmqtt.transport.proxy.ProxyStage;
 import org.rmqtt.transport.quic.QuicLink;
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * The stages of a connection before MQTT begins: PROXY header, TLS, WebSocket, as the listener has them. Each is a
  * handler that makes way for the next.
  */
-final class ChildPipeline extends ChannelInitializer<Channel> {
+final class ChildPipeline extends ChannelInitializer<Channel> implements ConnectObserver {
     private static final Logger LOG = LoggerFactory.getLogger(ChildPipeline.class);
 
     private final Listener listener;
@@ -40,6 +43,14 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
     private InetSocketAddress remote;
     private InetSocketAddress local;
     private ClientCertificate certificate;
+
+    /** The names in the CONNECT, until it is accepted. */
+    private String clientId;
+
+    private String username;
+
+    /** Whether the connection has been accepted or refused. */
+    private boolean isDecided;
 
     ChildPipeline(Listener listener, Listener.Terms terms, SessionLoop loop, Child child) {
         this.listener = listener;
@@ -59,12 +70,14 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
             channel.close();
             return;
         }
-        child.start(this::onRefused);
+        child.start(this::onStageFailed);
         child.setAddress(remote.getAddress());
         if (settings.proxyTimeout() == null) {
             takePlace();
         } else {
-            channel.pipeline().addLast(new ProxyStage(settings.proxyTimeout(), this::onRefused, this::onProxyHeader));
+            expect(Protocol.PROXY);
+            channel.pipeline()
+                    .addLast(new ProxyStage(settings.proxyTimeout(), this::onStageFailed, this::onProxyHeader));
         }
     }
 
@@ -88,7 +101,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
         AddressPlaces.Answer answer = places.enter(host, limit, goOn);
         if (answer == AddressPlaces.Answer.REFUSED) {
             listener.admission().turnedAway();
-            onRefused("max_connections_per_address " + limit + " is reached");
+            onStageFailed("max_connections_per_address " + limit + " is reached");
             channel.close();
             return;
         }
@@ -110,16 +123,17 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
 
     private void secure() {
         if (channel instanceof QuicLink link) {
-            link.whenSecure(settings.policy().keepAlive().backoff(), this::onSecure, this::onRefused);
+            link.whenSecure(settings.policy().keepAlive().backoff(), this::onSecure, this::onStageFailed);
         } else if (certificates == null) {
             upgrade();
         } else {
+            expect(Protocol.TLS);
             PacedTlsInput paced =
                     new PacedTlsInput(listener.handshakes().pacer(channel.eventLoop()), remote, child::evictLater);
             channel.pipeline().addLast(paced);
             channel.pipeline()
-                    .addLast(
-                            new TlsStage(certificates, settings.limits().handshakeTimeout(), this::onRefused, chain -> {
+                    .addLast(new TlsStage(
+                            certificates, settings.limits().handshakeTimeout(), this::onStageFailed, chain -> {
                                 channel.pipeline().remove(paced);
                                 onSecure(chain);
                             }));
@@ -132,7 +146,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
         try {
             child.dependsOn(current.trust().check(chain, Instant.now()));
         } catch (CertificateException e) {
-            onRefused(e.getMessage());
+            onStageFailed(e.getMessage());
             channel.close();
             return;
         }
@@ -147,23 +161,48 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
 
     private void upgrade() {
         if (settings.socket().kind().isWebSocket()) {
-            channel.pipeline().addLast(new WebSocketStage(settings.webSocketPath(), this::onRefused, this::open));
+            expect(Protocol.WEBSOCKET);
+            channel.pipeline().addLast(new WebSocketStage(settings.webSocketPath(), this::onStageFailed, this::open));
         } else {
+            expect(Protocol.MQTT);
             open();
         }
     }
 
-    private void onRefused(String reason) {
+    private void expect(Protocol protocol) {
+        channel.pipeline().addLast(new ProtocolMismatchDetector(protocol, this::onRefused));
+    }
+
+    private void onStageFailed(String reason) {
         boolean waits = channel.pipeline().get(WaitingStage.class) != null;
         if (waits) {
             listener.admission().turnedAway();
         }
-        listener.refusals()
-                .add(
-                        settings.name(),
-                        remote,
-                        waits ? "timeout waiting for a free slot under max_connections_per_address" : reason,
-                        loop);
+        String cause = waits ? "timeout waiting for a free slot under max_connections_per_address" : reason;
+        onRefused(cause);
+        listener.refusals().add(settings.name(), remote, cause, loop);
+    }
+
+    @Override
+    public void onConnect(Connect connect) {
+        clientId = connect.clientId();
+        username = connect.username();
+    }
+
+    @Override
+    public void onAccepted() {
+        isDecided = true;
+        clientId = null;
+        username = null;
+        child.onNegotiated();
+    }
+
+    @Override
+    public void onRefused(String reason) {
+        if (!isDecided) {
+            isDecided = true;
+            listener.history().add(remote.getAddress(), clientId, username, reason);
+        }
     }
 
     private void open() {
@@ -177,7 +216,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
                 listener.gate(),
                 listener.flushQueues(),
                 listener.handshakes().slots(),
-                child::onNegotiated);
+                this);
         child.become(connection);
         channel.pipeline().addLast(connection);
     }

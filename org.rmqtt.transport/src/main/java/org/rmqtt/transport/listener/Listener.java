@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.connection.RefusedClient;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.transport.connection.FlushQueues;
@@ -47,6 +49,7 @@ final class Listener implements ListenerInfo {
     private final Admission admission;
     private final HandshakeLimits handshakes;
     private final RefusalLog refusals = new RefusalLog(LOG::info);
+    private final RefusalHistory history = new RefusalHistory(System::currentTimeMillis);
     private final Duration certificateInterval;
     private final Revocations revocations;
 
@@ -290,7 +293,7 @@ final class Listener implements ListenerInfo {
         Channel channel = ServerChannels.datagrams(loops.mechanism());
         channel.config().setOption(ChannelOption.SO_RCVBUF, UDP_BUFFER_BYTES);
         channel.config().setOption(ChannelOption.SO_SNDBUF, UDP_BUFFER_BYTES);
-        channel.pipeline().addLast(new PacedQuicInput(handshakes::pacer, admission::turnedAway));
+        channel.pipeline().addLast(new PacedQuicInput(handshakes::pacer, this::onQuicHandshakeDropped));
         quic.put(
                 channel,
                 new QuicServer(
@@ -301,6 +304,11 @@ final class Listener implements ListenerInfo {
                         new Acceptor(this, loops.all(), DescriptorBudget.unlimited())::accept));
         channel.closeFuture().addListener(closed -> quic.remove(channel));
         return channel;
+    }
+
+    private void onQuicHandshakeDropped(InetSocketAddress client) {
+        admission.turnedAway();
+        history.add(client.getAddress(), null, null, "too many QUIC handshakes are pending: a datagram was dropped");
     }
 
     private void closeUdp(Predicate<InetSocketAddress> which) {
@@ -351,6 +359,10 @@ final class Listener implements ListenerInfo {
         return refusals;
     }
 
+    RefusalHistory history() {
+        return history;
+    }
+
     HandshakeLimits handshakes() {
         return handshakes;
     }
@@ -388,6 +400,21 @@ final class Listener implements ListenerInfo {
     @Override
     public long refused() {
         return admission.refused() + handshakes.slots().dropped();
+    }
+
+    @Override
+    public long refusedTotal() {
+        return history.total();
+    }
+
+    @Override
+    public List<RefusedClient> refusedClients() {
+        return history.clients();
+    }
+
+    @Override
+    public long evictedRefusals() {
+        return history.evicted();
     }
 
     @Override

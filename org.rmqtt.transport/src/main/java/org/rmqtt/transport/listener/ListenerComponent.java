@@ -19,6 +19,7 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.connection.RefusedClient;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.transport.tls.CertificateStore;
@@ -283,6 +284,21 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     @Override
     public long refused() {
         return listener == null ? 0 : listener.refused();
+    }
+
+    @Override
+    public long refusedTotal() {
+        return listener == null ? 0 : listener.refusedTotal();
+    }
+
+    @Override
+    public List<RefusedClient> refusedClients() {
+        return listener == null ? List.of() : listener.refusedClients();
+    }
+
+    @Override
+    public long evictedRefusals() {
+        return listener == null ? 0 : listener.evictedRefusals();
     }
 
     @Override

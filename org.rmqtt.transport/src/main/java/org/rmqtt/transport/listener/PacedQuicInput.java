@@ -5,7 +5,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DatagramPacket;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -23,9 +25,9 @@ final class PacedQuicInput extends ChannelInboundHandlerAdapter {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Function<EventLoop, HandshakePacer> pacers;
-    private final Runnable onDropped;
+    private final Consumer<InetSocketAddress> onDropped;
 
-    PacedQuicInput(Function<EventLoop, HandshakePacer> pacers, Runnable onDropped) {
+    PacedQuicInput(Function<EventLoop, HandshakePacer> pacers, Consumer<InetSocketAddress> onDropped) {
         this.onDropped = onDropped;
         this.pacers = pacers;
     }
@@ -48,7 +50,8 @@ final class PacedQuicInput extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private record Held(ChannelHandlerContext ctx, DatagramPacket datagram, long sinceNanos, Runnable onDropped)
+    private record Held(
+            ChannelHandlerContext ctx, DatagramPacket datagram, long sinceNanos, Consumer<InetSocketAddress> onDropped)
             implements HandshakePacer.Step {
         @Override
         public void run() {
@@ -62,7 +65,7 @@ final class PacedQuicInput extends ChannelInboundHandlerAdapter {
         @Override
         public void drop() {
             datagram.release();
-            onDropped.run();
+            onDropped.accept(datagram.sender());
         }
     }
 }

@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.transport.tls.ClientCertificates;
+import org.rmqtt.transport.tls.HandshakeFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +66,8 @@ final class QuicClient extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         LOG.debug("QUIC connection from {} failed: {}", link.remoteAddress(), cause.toString());
-        handshake.completeExceptionally(new IOException("QUIC handshake failed: " + cause.getMessage()));
+        String reason = Objects.requireNonNullElse(HandshakeFailure.reason(cause), cause.toString());
+        handshake.completeExceptionally(new IOException("QUIC handshake failed: " + reason));
         close();
     }
 

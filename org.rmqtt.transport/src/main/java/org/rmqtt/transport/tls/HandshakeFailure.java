@@ -13,7 +13,7 @@ import java.util.Map.Entry;
 import javax.net.ssl.SSLException;
 
 /** Why a TLS handshake failed, in plain words. The names are those of BoringSSL and of the JDK. Stateless. */
-final class HandshakeFailure {
+public final class HandshakeFailure {
     private static final Map<String, String> REASONS = Map.ofEntries(
             Map.entry("alert_unknown_ca", "the client does not trust the CA of this listener's certificate"),
             Map.entry("alert: unknown_ca", "the client does not trust the CA of this listener's certificate"),
@@ -39,7 +39,7 @@ final class HandshakeFailure {
     private HandshakeFailure() {}
 
     /** The reason as the rest of a sentence about the client, or null if the client has simply gone. */
-    static String reason(Throwable failure) {
+    public static String reason(Throwable failure) {
         String general = null;
         Throwable deepest = failure;
         for (Throwable cause = failure; cause != null; cause = next(cause)) {

@@ -53,7 +53,7 @@ class HandshakePacerTest {
 
     @Test
     void establishedQuicConnectionsPassAFloodOfInitialPackets() {
-        EmbeddedChannel socket = new EmbeddedChannel(new PacedQuicInput(loop -> pacer, () -> {}));
+        EmbeddedChannel socket = new EmbeddedChannel(new PacedQuicInput(loop -> pacer, client -> {}));
         for (int port = 0; port <= 100; port++) {
             byte header = (byte) (port < 100 ? 0xC0 : 0x40);
             socket.writeInbound(
