@@ -128,6 +128,7 @@ import org.rmqtt.http.api.watch.NodeWatch;
 import org.rmqtt.http.api.watch.PeerWatch;
 import org.rmqtt.http.api.watch.ProcessWatch;
 import org.rmqtt.http.api.watch.QueueWatch;
+import org.rmqtt.http.api.watch.Refusals;
 import org.rmqtt.http.api.watch.Traces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -288,8 +289,9 @@ public final class HttpApi implements ConfigurationListener {
                 new RecentRows(data.resolve("http-api-alarms")),
                 () -> guarded.listeners(alarmListeners));
         alarms.addTo(all, queries);
-        traces = new Traces(context, queries, runtime);
+        traces = new Traces(context, queries, runtime, System::nanoTime);
         traces.addTo(all);
+        new Refusals(queries, listeners).addTo(all);
         ClientErrors errors = new ClientErrors();
         new RebalanceEndpoints(queries, control, executor).addTo(all);
         new SessionSearch(queries, runtime, executor).addTo(all);

@@ -202,6 +202,7 @@ public final class NodeActions {
             row.addProperty("connections", listener.connections());
             row.addProperty("accepted", listener.accepted());
             row.addProperty("refused", listener.refused());
+            row.addProperty("refused_total", listener.refusedTotal());
             row.addProperty("trouble", listener.trouble());
             row.addProperty("warning", access.warning(listener));
             row.addProperty(

@@ -24,7 +24,7 @@ record TraceFilter(String clientId, Network network, String topics) implements P
                 body.word("clientid", null),
                 address == null ? null : AccessActions.checked(() -> Network.parse(address)),
                 body.word("topic", null));
-        if (filter.equals(new TraceFilter(null, null, null))) {
+        if (filter.equals(new TraceFilter(null, null, null)) && !body.flag("live", false)) {
             throw ApiException.bad("a trace requires clientid, ipaddr or topic");
         }
         if (filter.topics != null && !Topics.isValidFilter(filter.topics)) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -29,6 +30,9 @@ public final class Traces implements AutoCloseable {
     /** Browsers let a tab in the background ask once a minute. */
     private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(90);
 
+    /** The dashboard starts a live trace without being asked, and starts it again after it has expired. */
+    private static final long LIVE_LEASE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
     /** What a trace does with its events. */
     interface Sink {
         void add(BrokerEvent event);
@@ -37,22 +41,36 @@ public final class Traces implements AutoCloseable {
         JsonObject fetch();
     }
 
-    private record Running(Sink sink, ServiceRegistration<?> listener, long droppedBefore, AtomicLong fetched) {}
+    private record Running(
+            JsonObject definition,
+            Sink sink,
+            ServiceRegistration<?> listener,
+            long droppedBefore,
+            AtomicLong fetched) {}
 
     private final BundleContext context;
     private final NodeQueries queries;
     private final BrokerRuntime runtime;
+    private final LongSupplier clock;
     private final Map<String, Running> running = new ConcurrentHashMap<>();
 
-    public Traces(BundleContext context, NodeQueries queries, BrokerRuntime runtime) {
+    public Traces(BundleContext context, NodeQueries queries, BrokerRuntime runtime, LongSupplier clock) {
         this.context = context;
         this.queries = queries;
         this.runtime = runtime;
+        this.clock = clock;
     }
 
     public void addTo(List<Endpoint> all) {
         queries.offerAtOnce("trace.start", this::start);
         queries.offerAtOnce("trace.fetch", this::fetch);
+        // under names of their own, which an earlier release rejects instead of starting another kind of trace
+        queries.offerAtOnce("trace.live", this::start);
+        queries.offerAtOnce("trace.live.fetch", definition -> {
+            // a node that has started later joins the trace
+            start(definition);
+            return fetch(definition);
+        });
         queries.offerAtOnce("trace.stop", with -> {
             stop(with.get("trace").getAsString());
             return Json.of();
@@ -61,14 +79,14 @@ public final class Traces implements AutoCloseable {
                 "POST",
                 "/traces",
                 "start_trace",
-                "Starts tracing a client, IP address or topic filter on all nodes; with count, counts messages by topic",
+                "Starts tracing a client, IP address or topic filter on all nodes; with count, counts messages by topic; with live, reports the last message of each topic",
                 List.of(),
                 this::startAll));
         all.add(new Endpoint(
                 "GET",
                 "/traces/{trace}",
                 "fetch_trace",
-                "Returns the events since the previous call, or the counts since the trace started",
+                "Returns the events or live topics since the previous call, or the counts since the trace started",
                 List.of(),
                 this::fetchAll));
         all.add(new Endpoint(
@@ -78,16 +96,33 @@ public final class Traces implements AutoCloseable {
     }
 
     private CompletionStage<Reply> startAll(Request request) {
-        request.object().only(List.of("clientid", "ipaddr", "topic", "count"));
+        request.object().only(List.of("clientid", "ipaddr", "topic", "count", "live"));
         JsonObject with = request.body().deepCopy();
         with.addProperty("trace", UUID.randomUUID().toString());
         // here first, so that what is wrong with it is the answer
         start(with);
-        return queries.gather("trace.start", with).thenApply(nodes -> nodes.reply("trace", with.get("trace")));
+        return queries.gather(isLive(with) ? "trace.live" : "trace.start", with)
+                .thenApply(nodes -> nodes.reply("trace", with.get("trace")));
+    }
+
+    private static boolean isLive(JsonObject definition) {
+        return new Body("", definition).flag("live", false);
     }
 
     private CompletionStage<Reply> fetchAll(Request request) {
-        find(request.path("trace"));
+        JsonObject definition = find(request.path("trace")).definition;
+        if (isLive(definition)) {
+            return queries.gather("trace.live.fetch", definition)
+                    .thenApply(nodes -> nodes.reply(
+                            "events",
+                            List.of(),
+                            "topics",
+                            List.of(),
+                            "live",
+                            LiveTopics.merge(nodes.rows("live")),
+                            "missed",
+                            nodes.sum("missed")));
+        }
         return queries.gather("trace.fetch", Json.of("trace", request.path("trace")))
                 .thenApply(nodes -> nodes.reply(
                         "events",
@@ -105,25 +140,37 @@ public final class Traces implements AutoCloseable {
                 throw new ApiException(409, MOST + " traces are already running: stop one first");
             }
             TraceFilter filter = TraceFilter.of(body);
-            Sink sink = body.flag("count", false) ? new TopicTraffic() : new TraceEvents(queries.self());
+            Sink sink = newSink(body);
             BrokerListener listener = event -> {
                 if (filter.test(event)) {
                     sink.add(event);
                 }
             };
+            String types = isLive(with) ? "MessagePublished" : BrokerListener.ALL;
             long before = droppedEvents();
             running.put(
                     body.required("trace"),
                     new Running(
+                            with,
                             sink,
                             context.registerService(
                                     BrokerListener.class,
                                     listener,
-                                    new Hashtable<>(Map.of(BrokerListener.TYPES, BrokerListener.ALL))),
+                                    new Hashtable<>(Map.of(BrokerListener.TYPES, types))),
                             before,
-                            new AtomicLong(System.nanoTime())));
+                            new AtomicLong(clock.getAsLong())));
         }
         return Json.of();
+    }
+
+    private Sink newSink(Body body) {
+        boolean counts = body.flag("count", false);
+        if (!body.flag("live", false)) {
+            return counts ? new TopicTraffic() : new TraceEvents(queries.self());
+        } else if (counts) {
+            throw ApiException.bad("fields count and live exclude each other");
+        }
+        return new LiveTopics();
     }
 
     /** Of all listeners, so it may be too many for one. */
@@ -141,7 +188,7 @@ public final class Traces implements AutoCloseable {
 
     private JsonObject fetch(JsonObject with) {
         Running trace = find(with.get("trace").getAsString());
-        trace.fetched.set(System.nanoTime());
+        trace.fetched.set(clock.getAsLong());
         JsonObject json = trace.sink.fetch();
         json.addProperty("missed", json.get("missed").getAsLong() + droppedEvents() - trace.droppedBefore);
         return json;
@@ -157,7 +204,8 @@ public final class Traces implements AutoCloseable {
     /** Ends those that nobody fetches. */
     public void sweep() {
         running.forEach((id, trace) -> {
-            if (System.nanoTime() - trace.fetched.get() > LEASE_NANOS) {
+            long lease = isLive(trace.definition) ? LIVE_LEASE_NANOS : LEASE_NANOS;
+            if (clock.getAsLong() - trace.fetched.get() > lease) {
                 stop(id);
             }
         });
