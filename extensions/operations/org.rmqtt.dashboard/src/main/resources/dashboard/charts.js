@@ -1,4 +1,4 @@
-// Charts by uPlot, with a line for each node.
+// Charts by uPlot, with a line for each node, or one line of values.
 import { el, island } from "/dashboard/dom.js";
 import { number, time } from "/dashboard/format.js";
 import { nodeName } from "/dashboard/nodes.js";
@@ -42,7 +42,7 @@ function columns(history, nodes, step, value) {
 
 const latest = (values) => values.findLast((value) => value != null);
 
-function options(box, nodes, format) {
+function options(box, labels, format) {
   const axis = { stroke: () => getComputedStyle(box).color, grid: { stroke: "#8884", width: 1 }, ticks: { show: false } };
   const text = (value) => (value == null ? "-" : format(value));
   return {
@@ -56,8 +56,8 @@ function options(box, nodes, format) {
     ],
     series: [
       { label: t("Time"), value: (plot, at) => (at ? time(at * 1000).slice(11) : t("now")) },
-      ...nodes.map((node, i) => ({
-        label: t("Node {0}", nodeName(node)),
+      ...labels.map((label, i) => ({
+        label,
         stroke: COLOURS[i % COLOURS.length],
         width: 2,
         value: (plot, value, line, place) => text(place == null ? latest(plot.data?.[line] ?? []) : value),
@@ -66,13 +66,25 @@ function options(box, nodes, format) {
   };
 }
 
-export function chart(title, history, step, value, format = number) {
-  const nodes = Object.keys(history.nodes);
-  const data = columns(history, nodes, step, value);
+function figure(caption, key, data, optionsOf) {
   const draw = (box) => {
     if (plots.has(box)) return plots.get(box).setData(data);
-    plots.set(box, new uPlot(options(box, nodes, format), data, box));
+    plots.set(box, new uPlot(optionsOf(box), data, box));
     sizes.observe(box);
   };
-  return el("figure", { class: "card" }, el("figcaption", {}, t(title)), island("div", { class: "soft", "data-key": nodes.join() }, draw));
+  return el("figure", { class: "card" }, el("figcaption", {}, caption), island("div", { class: "soft", "data-key": key }, draw));
 }
+
+export function chart(title, history, step, value, format = number) {
+  const nodes = Object.keys(history.nodes);
+  const labels = nodes.map((node) => t("Node {0}", nodeName(node)));
+  return figure(t(title), nodes.join(), columns(history, nodes, step, value), (box) => options(box, labels, format));
+}
+
+// One line of times and values. They may be negative, close together, or only seconds apart.
+export const plot = (caption, data) =>
+  figure(caption, caption, data, (box) => {
+    const common = options(box, [t("Value")], (value) => String(Number(value.toPrecision(12))));
+    const x = { ...common.axes[0], incrs: [1, 2, 5, 10, 30, 60, 300, 1800, 7200, 86400], values: (line, ticks) => ticks.map((tick) => time(tick * 1000).slice(11)) };
+    return { ...common, scales: { x: { range: ({ data: [times] }) => [Math.min(times[0], times.at(-1) - 10), times.at(-1)] } }, axes: [x, common.axes[1]] };
+  });

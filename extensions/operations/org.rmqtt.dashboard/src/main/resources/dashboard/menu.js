@@ -16,6 +16,7 @@ import { delayed, retained } from "/dashboard/pages/messages.js";
 import { overview } from "/dashboard/pages/overview.js";
 import { plugins } from "/dashboard/pages/plugins.js";
 import { queues } from "/dashboard/pages/queues.js";
+import { refusals } from "/dashboard/pages/refusals.js";
 import { rules } from "/dashboard/pages/rules.js";
 import { space } from "/dashboard/pages/space.js";
 import { subscriptions } from "/dashboard/pages/subscriptions.js";
@@ -29,7 +30,7 @@ const page = (title, draw, scope = "read") => ({ title, draw, scope });
 
 export const menu = [
   { overview: page("Overview", overview), alarms: page("Alarms", alarms), throttled: page("Throttled clients", throttled), space: page("Largest owners", space) },
-  { clients: page("Clients", clients), stored: page("Stored sessions", stored), subscriptions: page("Subscriptions", subscriptions) },
+  { clients: page("Clients", clients), refusals: page("Refused connections", refusals), stored: page("Stored sessions", stored), subscriptions: page("Subscriptions", subscriptions) },
   {
     topics: page("Topics", topics),
     retained: page("Retained messages", retained),

@@ -7,10 +7,10 @@ import { t } from "/dashboard/words.js";
 
 const MOST_TOPICS = 500;
 
-// Filters and retained topics, each with what it is.
-export async function knownTopics() {
-  const [routes, retained] = await Promise.all([get("/routes", { _limit: MOST_TOPICS }), get("/retains", { limit: MOST_TOPICS, max_payload: 0 })]);
-  const topics = [...routes.map((row) => [row.topic, t("subscribed")]), ...retained.items.map((row) => [row.topic, t("retained")])];
+// Filters and retained topics, each with what it is, and with the beginning of its retained message.
+export async function knownTopics(payloadBytes = 0) {
+  const [routes, retained] = await Promise.all([get("/routes", { _limit: MOST_TOPICS }), get("/retains", { limit: MOST_TOPICS, max_payload: payloadBytes })]);
+  const topics = [...routes.map((row) => [row.topic, t("subscribed")]), ...retained.items.map((row) => [row.topic, t("retained"), { ...row.publish, from: row.from.clientid }])];
   return { topics: topics.sort(), hasMore: retained.has_more || routes.length === MOST_TOPICS };
 }
 

@@ -1,10 +1,10 @@
 // Where clients connect.
 import { get, may } from "/dashboard/api.js";
-import { time } from "/dashboard/format.js";
+import { number, time } from "/dashboard/format.js";
 import { button } from "/dashboard/forms.js";
 import { nodeName, nodeNames } from "/dashboard/nodes.js";
 import { addListener, deleteListener, editListener } from "/dashboard/pages/listener-form.js";
-import { actions, badge, missing, table, warning } from "/dashboard/views.js";
+import { actions, badge, link, missing, table, warning } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const flat = (rows) => rows.flatMap((row) => (row.listeners ?? []).map((listener) => ({ node: row.node_id, ...listener })));
@@ -26,7 +26,7 @@ export async function listeners() {
     each.certificate_until && time(each.certificate_until),
     each.connections,
     each.accepted,
-    each.refused,
+    link(number(each.refused_total ?? each.refused), "refusals", { listener: each.name }),
     may("administer") && actions(button("Edit", () => editListener(rows, each)), button("Delete", () => deleteListener(rows, each), "bad")),
   ];
   return [

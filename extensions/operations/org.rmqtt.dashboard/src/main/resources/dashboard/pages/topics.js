@@ -6,12 +6,13 @@ import { button, field, form, qos } from "/dashboard/forms.js";
 import { knownTopics, publishButton, suggestions } from "/dashboard/message.js";
 import { nodeName } from "/dashboard/nodes.js";
 import { verdict } from "/dashboard/pages/rules.js";
+import { leaveTopicTree, topicTree } from "/dashboard/pages/topic-tree.js";
 import { Tracer } from "/dashboard/tracer.js";
-import { actions, badge, clientLink, heading, link, more, note, PAGE, short, table } from "/dashboard/views.js";
+import { actions, badge, clientLink, heading, link, more, note, PAGE, table } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
 
 const FEED = /^\$rmqtt\/feed\/\d+\//;
-const DEEPEST = 12;
+const RETAINED_BYTES = 1024;
 const traffic = new Tracer();
 // asked once for each visit: the page is drawn often, for its counts
 let known = null;
@@ -53,17 +54,15 @@ function counts() {
   ];
 }
 
-function tree(entries, depth = 0) {
-  const branches = Map.groupBy(entries, ({ levels }) => (depth < DEEPEST ? levels[depth] : levels.slice(depth).join("/")));
-  return [...branches].map(([level, all]) => {
-    const { below = [], here = [] } = Object.groupBy(all, ({ levels }) => (depth < DEEPEST && levels.length > depth + 1 ? "below" : "here"));
-    const text = [short(level) || t("(empty)"), " ", el("span", { class: "soft" }, [...new Set(here.map((each) => each.mark))].join(", "))];
-    return below.length ? el("details", {}, el("summary", {}, text), tree(below, depth + 1)) : el("div", {}, text);
-  });
-}
-
 export async function topics() {
-  const { topics: names, hasMore } = (known ??= await knownTopics());
+  const mine = (known ??= knownTopics(may("operate") ? RETAINED_BYTES : 0));
+  const { topics: names, hasMore } = await mine.catch((error) => {
+    known = null;
+    throw error;
+  });
+  // the page has been left meanwhile, so no trace may start
+  if (mine !== known) return [];
+  const tree = await topicTree(names, hasMore);
   await traffic.fetch();
   const explain = async (entered) => {
     explained = null;
@@ -72,18 +71,17 @@ export async function topics() {
   const fields = [field("topic", "Topic", { required: true, list: "known" }), field("clientid", "From client", { required: true }), qos()];
   return [
     actions(publishButton(false)),
+    tree,
     heading("Explain message routing"),
     form("Explain", fields, explain),
     explained && explanation(explained),
     may("operate") && counts(),
-    heading("Topic tree"),
-    el("div", { class: "card tree", "data-key": "tree" }, names.length ? tree(names.map(([topic, mark]) => ({ levels: topic.split("/"), mark }))) : t("No entries.")),
-    hasMore && note("The tree is truncated: more topics exist."),
     suggestions(names),
   ];
 }
 topics.seconds = 2;
 topics.leave = () => {
   traffic.stop();
+  leaveTopicTree();
   known = explained = null;
 };

@@ -89,6 +89,7 @@ class DashboardIT {
                     .type("//input[@name='token']", secret + Browser.ENTER);
             browser.click("//nav//a[.='Plug-ins']").awaitText("rmqtt-sys-topic");
             assertThat(browser.text()).doesNotContain("Configure", "Trace", "Audit log");
+            browser.click("//nav//a[.='Topics']").awaitText("Live values require the scope operate.");
             browser.click("//button[.='Sign out']").type("//input[@name='token']", "open" + Browser.ENTER);
             browser.click("//nav//a[.='Audit log']").awaitText("PUT /api/v1/plugins/1/rmqtt-sys-topic/unload");
 

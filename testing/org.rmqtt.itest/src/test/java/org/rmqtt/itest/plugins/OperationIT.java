@@ -2,9 +2,11 @@ package org.rmqtt.itest.plugins;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -115,6 +118,56 @@ class OperationIT {
             for (int running = 2; running <= 8; running++) {
                 assertThat(api.post("/traces", json("{'topic':'#'}")).status()).isEqualTo(running < 8 ? 200 : 409);
             }
+        }
+    }
+
+    @Test
+    void refusedLoginsAreListedAndCounted() throws Exception {
+        Files.writeString(
+                Files.createDirectories(directory.resolve("config")).resolve("passwd"),
+                "fleet:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=\n");
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                .key("listener.tcp.external.allow_anonymous", "false")
+                .plugin("rmqtt-http-api", "")
+                .plugin("rmqtt-auth-file", "")
+                .plugin("rmqtt-ban", "")
+                .start()) {
+            Api api = new Api(broker);
+            api.post("/bans", json("{'kind':'clientid','value':'barred','duration':'1h'}"));
+            for (Peer.Setup client : List.of(
+                    Peer.of(4, "pump").credentials("fleet", "hush"),
+                    Peer.of(4, "pump").credentials("fleet", "hush"),
+                    Peer.of(4, "typo").credentials("flee", "hush"),
+                    Peer.of(4, "anonymous"),
+                    Peer.of(4, "barred").credentials("fleet", "secret"),
+                    Peer.of(4, "invalid").will("a/#", "", 0, false))) {
+                try (Socket socket = new Socket("127.0.0.1", broker.port())) {
+                    client.dial(socket);
+                    socket.getInputStream().readAllBytes();
+                }
+            }
+            Peer.of(4, "welcome")
+                    .credentials("fleet", "secret")
+                    .connect(broker.port())
+                    .close();
+
+            Api.Answer all = api.get("/refusals");
+            assertThat(all.text()).doesNotContain("hush", "secret");
+            assertThat(all.object().getAsJsonArray("items").asList())
+                    .map(JsonElement::getAsJsonObject)
+                    .map(row ->
+                            (row.get("count") + " " + row.get("clientid") + " " + row.get("reason")).replace("\"", ""))
+                    .containsExactlyInAnyOrder(
+                            "2 pump refused by org.rmqtt.auth.file: the password was rejected",
+                            "1 typo refused by org.rmqtt.auth.file: no user matches these credentials",
+                            "1 anonymous the client sent no user name, and allow_anonymous is false",
+                            "1 barred the client is banned",
+                            "1 null [MQTT5-4.7.3-1, MQTT5-4.7.1-1] the Will Topic is empty or contains a wildcard");
+            assertThat(api.get("/refusals?text=FLEET&limit=1").text())
+                    .contains(json("}],'total':2"))
+                    .doesNotContain("},{");
+            assertThat(api.get("/refusals?listener=tls.other").text()).contains(json("'total':0"));
+            assertThat(api.get("/listeners").text()).contains(json("'refused':0,'refused_total':6"));
         }
     }
 

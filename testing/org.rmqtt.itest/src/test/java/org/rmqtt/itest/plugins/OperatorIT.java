@@ -3,6 +3,7 @@ package org.rmqtt.itest.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,6 +111,8 @@ class OperatorIT {
             findsOneOf500();
             seesWhyMessagesAreDropped();
             watchesATopic();
+            plotsLiveTopics();
+            findsARefusedClient();
             triesItWithTheWebSocketClient();
             findsAThrottledClient();
             takesFilesAway();
@@ -173,6 +176,48 @@ class OperatorIT {
                 .content()
                 .contains("\"node_id\":2", "\"node_id\":3")
                 .doesNotContain("elsewhere");
+    }
+
+    private void plotsLiveTopics() throws Exception {
+        browser.evaluate("performance.clearResourceTimings()");
+        go("topics").awaitText("Watching on all nodes");
+        assertThat(pump.publish("lab/state", 1, "<b>on</b>"))
+                .as("no matching subscribers")
+                .isEqualTo(0x10);
+        browser.click("//summary[contains(.,'lab')]").awaitText("state = <b>on</b>");
+        Peer sensor = connect(Peer.of(5, "sensor"), 3);
+        for (String value : List.of("-2.5", "1.25")) {
+            sensor.publish("lab/air", 1, "{\"room\":{\"celsius\":" + value + "},\"ok\":true}");
+            sensor.publish("lab/level", 1, value);
+            browser.awaitText("level = " + value);
+        }
+        browser.click("//a[.='level']").await("document.querySelector('figure')?.innerText.includes('1.25')");
+        browser.click("//a[.='air']").awaitText("room.celsius").awaitText("messages/s");
+        browser.click("//summary[contains(.,'manual')]").awaitText("= <b>xxx").picture("live-topics");
+        assertThat(browser.evaluate("document.querySelectorAll('figure').length")
+                        .getAsInt())
+                .isOne();
+        sensor.disconnect();
+        String trace = browser.evaluate(
+                        "performance.getEntriesByType('resource').findLast(call => call.name.includes('/traces/')).name")
+                .getAsString()
+                .replaceFirst(".*/api/v1", "");
+        Api api = new Api(nodes.node(2));
+        assertThat(api.get(trace).status()).isEqualTo(200);
+        go("alarms");
+        api.await(trace, answer -> answer.status() == 404);
+    }
+
+    private void findsARefusedClient() throws Exception {
+        try (Socket socket = new Socket("127.0.0.1", nodes.port(3))) {
+            Peer.of(4, "$rmqtt/<b>").credentials("<i>lab</i>", "pw").dial(socket);
+            socket.getInputStream().readAllBytes();
+        }
+        go("listeners")
+                .click("//td/a[.='1']")
+                .awaitText("<i>lab</i>")
+                .awaitText("this client id is reserved")
+                .picture("refused");
     }
 
     private void triesItWithTheWebSocketClient() throws Exception {

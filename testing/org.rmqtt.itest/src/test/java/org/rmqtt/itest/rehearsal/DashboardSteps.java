@@ -32,6 +32,10 @@ final class DashboardSteps {
                 browser.click("//nav//a[@href='#" + page + "']")
                         .await("document.getElementById('page-" + page + "')")
                         .picture(page);
+                if (page.equals("topics")) {
+                    // the publishers never pause
+                    browser.await("/\\$tenant.*messages.s/.test(document.querySelector('.tree').innerText)");
+                }
                 assertThat(browser.text()).as(page).doesNotContain("undefined", "NaN", "[object", "0:0:0:0");
                 assertThat(browser.evaluate("document.documentElement.scrollWidth - innerWidth")
                                 .getAsInt())
@@ -41,7 +45,7 @@ final class DashboardSteps {
         }
     }
 
-    /** Opens a listener, logs in through it, and disables it. */
+    /** Opens a listener, logs in through it, finds a refused login on any node, and disables it. */
     static void editListener(Stage stage) throws Exception {
         Node node = stage.anyNode();
         String path = "/nodes/" + node.id() + "/listeners/tcp.added";
@@ -54,6 +58,17 @@ final class DashboardSteps {
                 .dial(new Socket(node.address(), PORT))) {
             peer.raw().expectConnAck(0);
         }
+        String refused = "mistyped" + stage.freshNumber();
+        try (Peer peer = Peer.of(4, refused)
+                .credentials(Production.user("acme"), "not-the-password")
+                .dial(new Socket(node.address(), PORT))) {
+            peer.raw().expectConnAck(4);
+        }
+        Model.eventually("the refusal is listed", () -> assertThat(stage.anyNode()
+                        .call("GET", "/refusals?listener=tcp.added", null)
+                        .text())
+                .contains(refused, "the password was rejected")
+                .doesNotContain("not-the-password"));
         stage.anyNode().call("PUT", path, Map.of("enable", false));
     }
 

@@ -35,9 +35,11 @@ final class ReleaseSteps {
         for (Node node : stage.site().nodes) {
             install(stage, node, BrokerProcess.root(), commands("Upgrade and roll back", "sh"));
             node.exec("rm -r before-update");
-            Model.eventually("nodes of the previous release answer, or say why not", () -> assertThat(
-                            node.call("GET", "/throttled", null).object().getAsJsonArray("errors"))
-                    .allMatch(error -> error.toString().contains("unsupported request")));
+            for (String path : List.of("/throttled", "/refusals")) {
+                Model.eventually("nodes of the previous release answer, or say why not", () -> assertThat(
+                                node.call("GET", path, null).object().getAsJsonArray("errors"))
+                        .allMatch(error -> error.toString().contains("unsupported request")));
+            }
         }
         Model.eventually("the update has not changed the level", () -> {
             JsonObject update = update(stage.anyNode());

@@ -1,0 +1,33 @@
+// Why clients cannot connect.
+import { get } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { number, time } from "/dashboard/format.js";
+import { field, search } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
+import { clientLink, keyed, link, missing, more, note, PAGE, table } from "/dashboard/views.js";
+import { fromServer, t } from "/dashboard/words.js";
+
+const row = (each) =>
+  keyed(JSON.stringify([each.node_id, each.listener, each.ip_address, each.clientid, each.username, each.reason]), [
+    time(each.ts),
+    clientLink(each.clientid),
+    each.username,
+    each.ip_address,
+    el("span", {}, fromServer(each.reason)),
+    each.count,
+    each.listener,
+    nodeName(each.node_id),
+  ]);
+
+export async function refusals(query) {
+  const { items, total, evicted, errors } = await get("/refusals", { text: query.text, listener: query.listener, limit: PAGE });
+  return [
+    el("p", { class: "soft" }, t("The last 24 hours, the newest first."), " ", link(t("What to do"), "manual", { page: "docs/reference/refused-connections.md" })),
+    search("refusals", query, [field("text", "Client, user, address or reason", { value: query.text, size: 32 }), field("listener", "Listener", { value: query.listener })]),
+    missing(errors),
+    table(["Time", "Client", "User", "Address", "Reason", "Occurrences", "Listener", "Node"], items.map(row)),
+    more(total > items.length),
+    evicted > 0 && note("{0} refusals were evicted because the list was full.", number(evicted)),
+  ];
+}
+refusals.seconds = 5;

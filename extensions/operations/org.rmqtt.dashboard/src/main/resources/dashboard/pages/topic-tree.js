@@ -1,0 +1,117 @@
+// The tree of live topics, retained topics and topic filters, and the last message and the charts of one topic.
+import { may } from "/dashboard/api.js";
+import { plot } from "/dashboard/charts.js";
+import { el, refresh } from "/dashboard/dom.js";
+import { bytes, clock, fromBase64, number, readable } from "/dashboard/format.js";
+import { button, field, form } from "/dashboard/forms.js";
+import { LiveTopics } from "/dashboard/live-topics.js";
+import { actions, badge, clientLink, heading, list, missing, note, short, warning } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const MAX_DEPTH = 12;
+const MAX_BRANCHES = 500;
+// the paths of the open branches; only their children are drawn
+const opened = new Set();
+let live = null;
+let selected = null;
+
+const text = (message) => readable(fromBase64(message.payload)) + (atob(message.payload).length < message.bytes ? " …" : "");
+
+// Each topic once, with its marks, and its live or else its retained message.
+function entries(known) {
+  const all = new Map();
+  const entry = (name) => all.get(name) ?? all.set(name, { name, levels: name.split("/"), marks: new Set(), rate: 0 }).get(name);
+  for (const [name, mark, message] of known) {
+    entry(name).marks.add(mark);
+    if (message && may("operate")) entry(name).message = message;
+  }
+  live?.topics.forEach((topic, name) => {
+    const { marks, message } = Object.assign(entry(name), topic, { rate: live.rate(topic) });
+    if (message.retain) marks[message.bytes ? "add" : "delete"](t("retained"));
+  });
+  return all;
+}
+
+const whenClicked = (action) => (event) => {
+  event.preventDefault();
+  event.stopPropagation();
+  action();
+  refresh();
+};
+
+function label(level, here, all) {
+  const name = short(level) || t("(empty)");
+  const rate = all.reduce((sum, each) => sum + each.rate, 0);
+  const select = { href: "#topics", "aria-current": here?.name === selected && "true", onclick: whenClicked(() => (selected = here.name)) };
+  const facts = [...(here?.marks ?? []), rate > 0 && t("{0} messages/s", number(rate))].filter(Boolean);
+  return [here?.message ? [el("a", select, name), " = ", el("code", {}, short(text(here.message)))] : name, " ", el("span", { class: "soft" }, facts.join(", "))];
+}
+
+function branches(topics, depth = 0, parent = "") {
+  const groups = [...Map.groupBy(topics, ({ levels }) => (depth < MAX_DEPTH ? levels[depth] : levels.slice(depth).join("/")))];
+  groups.sort(([one], [other]) => (one < other ? -1 : 1));
+  const branch = ([level, all]) => {
+    const path = parent + level + "/";
+    const { below = [], here = [] } = Object.groupBy(all, ({ levels }) => (depth < MAX_DEPTH && levels.length > depth + 1 ? "below" : "here"));
+    if (!below.length) return el("div", { "data-key": level }, label(level, here[0], all));
+    const isOpen = opened.has(path);
+    const toggle = (event) => {
+      opened[event.currentTarget.parentNode.open ? "delete" : "add"](path);
+      refresh();
+    };
+    return el("details", { "data-key": level, open: isOpen }, el("summary", { onclick: toggle }, label(level, here[0], all)), isOpen && branches(below, depth + 1, path));
+  };
+  return [groups.slice(0, MAX_BRANCHES).map(branch), groups.length > MAX_BRANCHES && note("The tree is truncated: more topics exist.")];
+}
+
+function details({ name, message, series = [], rate }) {
+  const facts = { Time: clock(message.ts ?? message.create_time), Client: clientLink(message.from), QoS: message.qos, Bytes: bytes(message.bytes), "Messages/s": rate };
+  return el(
+    "div",
+    { class: "stack", "data-key": name },
+    el("section", { class: "card" }, el("h2", {}, name), list("figures", facts), el("pre", {}, text(message))),
+    [...series].map(([path, data]) => plot(path || t("Value"), data)),
+  );
+}
+
+function watch({ watched }) {
+  live.stop();
+  live = new LiveTopics(watched);
+}
+
+export async function topicTree(known, hasMore) {
+  if (may("operate")) live ??= new LiveTopics("");
+  const mine = live;
+  const failure = await mine?.poll().catch((error) => {
+    if (error.status === 401) throw error;
+    // an invalid filter or too many traces: each retry would add a line to the audit log
+    if (error.status >= 400 && error.status < 500) mine.stop();
+    return (mine.failure = error.message);
+  });
+  const problem = mine?.isStopped ? mine.failure : failure;
+  const all = entries(known);
+  return [
+    heading("Topic tree"),
+    mine
+      ? [
+          form("Watch", field("watched", "Topic filter", { placeholder: t("All topics"), list: "known" }), watch),
+          !mine.isStopped && !problem && actions(button("Pause", () => mine.stop()), badge("good", t("Watching on all nodes"))),
+          problem && warning(problem),
+          missing(mine.errors),
+        ]
+      : note("Live values require the scope operate."),
+    (hasMore || Boolean(mine?.isTruncated)) && warning(t("The tree is truncated: more topics exist.")),
+    el(
+      "div",
+      { class: "explorer", "data-key": "tree" },
+      el("div", { class: "card tree" }, all.size ? branches([...all.values()]) : t("No entries.")),
+      all.get(selected)?.message && details(all.get(selected)),
+    ),
+  ];
+}
+
+export function leaveTopicTree() {
+  live?.stop();
+  live = selected = null;
+  opened.clear();
+}
