@@ -5,6 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Reports a client whose first bytes belong to another protocol than the next stage expects. That stage would only see malformed
@@ -19,17 +20,17 @@ final class ProtocolMismatchDetector extends ChannelInboundHandlerAdapter {
 
     /** What a connection, or the inside of its TLS, may begin with. */
     enum Protocol {
-        PROXY("a PROXY header", "PROXY ", "\r\n\r\n\0\r"),
+        PROXY("a PROXY header", "PROXY |\r\n\r\n\0\r"),
         TLS("TLS", "\026\003"),
         WEBSOCKET("HTTP or WebSocket", "GET "),
         MQTT("raw MQTT", "\020");
 
         private final String label;
-        private final String[] prefixes;
+        private final Pattern prefix;
 
-        Protocol(String label, String... prefixes) {
+        Protocol(String label, String prefix) {
             this.label = label;
-            this.prefixes = prefixes;
+            this.prefix = Pattern.compile(prefix);
         }
     }
 
@@ -44,10 +45,8 @@ final class ProtocolMismatchDetector extends ChannelInboundHandlerAdapter {
         String start = bytes.toString(
                 bytes.readerIndex(), Math.min(PREFIX_BYTES, bytes.readableBytes()), StandardCharsets.ISO_8859_1);
         for (Protocol found : PROTOCOLS) {
-            for (String prefix : found.prefixes) {
-                if (found != expected && start.startsWith(prefix)) {
-                    onMismatch.accept(reason(found));
-                }
+            if (found != expected && found.prefix.matcher(start).lookingAt()) {
+                onMismatch.accept(reason(found));
             }
         }
         ctx.pipeline().remove(this);

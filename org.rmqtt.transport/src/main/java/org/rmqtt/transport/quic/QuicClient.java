@@ -66,7 +66,7 @@ final class QuicClient extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         LOG.debug("QUIC connection from {} failed: {}", link.remoteAddress(), cause.toString());
-        String reason = Objects.requireNonNullElse(HandshakeFailure.reason(cause), cause.toString());
+        String reason = Objects.requireNonNullElse(HandshakeFailure.reason(cause), String.valueOf(cause.getMessage()));
         handshake.completeExceptionally(new IOException("QUIC handshake failed: " + reason));
         close();
     }
