@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
@@ -49,6 +50,7 @@ class QuicIT {
         List<String> files = Certificates.AUTHORITY.files(directory);
         BrokerProcess.Builder setup = BrokerProcess.in(directory)
                 .key("node.loops", "2")
+                .plugin("rmqtt-http-api", "")
                 .jvm("-Dio.netty.leakDetection.level=paranoid")
                 .key("listener.quic.mutual.cross_certificate", "true")
                 .key("listener.quic.narrow.max_bytes_per_second", "64")
@@ -97,6 +99,12 @@ class QuicIT {
                         PORTS.get(listener).toString(),
                         Integer.toString(BrokerProcess.freePort())))
                 .contains("as expected");
+        String refusal = Map.of("certificates", "the client presented none", "revocation", "is revoked")
+                .get(what);
+        if (refusal != null) {
+            new Api(broker).await("/refusals?listener=quic." + listener, answer -> answer.text()
+                    .contains(refusal));
+        }
     }
 
     @Test
