@@ -1,10 +1,12 @@
 package org.rmqtt.itest;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.await;
 
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -78,11 +80,17 @@ class HttpTlsIT {
 
             X509Bundle renewed = new Certificates().server();
             int mark = broker.mark();
-            Files.copy(renewed.toTempPrivateKeyPem().toPath(), keyFile, StandardCopyOption.REPLACE_EXISTING);
-            Files.copy(renewed.toTempCertChainPem().toPath(), certFile, StandardCopyOption.REPLACE_EXISTING);
-            broker.awaitLine(mark, line -> line.contains("Reloaded the certificate of the HTTP server"));
-            client = trusting(renewed);
-            awaitLive(client, "https", broker.httpPort());
+            try (Socket open = client.sslContext().getSocketFactory().createSocket("127.0.0.1", broker.httpPort())) {
+                open.getOutputStream().write("GET /api/v1/health/live HTTP/1.1\r\n".getBytes(US_ASCII));
+                Files.copy(renewed.toTempPrivateKeyPem().toPath(), keyFile, StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(renewed.toTempCertChainPem().toPath(), certFile, StandardCopyOption.REPLACE_EXISTING);
+                broker.awaitLine(mark, line -> line.contains("Reloaded the certificate of the HTTP server"));
+                client = trusting(renewed);
+                awaitLive(client, "https", broker.httpPort());
+
+                open.getOutputStream().write("Host: 127.0.0.1\r\nConnection: close\r\n\r\n".getBytes(US_ASCII));
+                assertThat(open.getInputStream()).asString(US_ASCII).startsWith("HTTP/1.1 200");
+            }
 
             mark = broker.mark();
             Files.writeString(broker.config(), before + cert);

@@ -110,7 +110,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         catalog = InstalledBundle.catalog(context);
         usability = new UsabilityCheck(catalog, files, this::isRunning);
         installer = new Installer(admin, new Defaults(context));
-        keystore = new HttpKeystore(data);
+        keystore = new HttpKeystore(data, new HttpsReloader(context));
         httpPort = new HttpPortWatch(context);
         thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread worker = new Thread(task, "rmqtt-config");

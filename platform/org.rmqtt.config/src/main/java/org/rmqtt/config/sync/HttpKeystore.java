@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.FileWatch;
 import org.rmqtt.api.config.OwnerFile;
@@ -34,12 +35,15 @@ final class HttpKeystore {
     private static final int PASSWORD_BYTES = 24;
 
     private final Path file;
+    private final BooleanSupplier reload;
     private KeyMaterial written;
     private List<Path> sources = List.of();
     private FileWatch watch = new FileWatch(sources);
     private String password;
 
-    HttpKeystore(Path dataDir) {
+    /** @param reload makes the running server read the key store again, and returns whether it has */
+    HttpKeystore(Path dataDir, BooleanSupplier reload) {
+        this.reload = reload;
         file = dataDir.resolve("http-keystore.p12");
     }
 
@@ -121,14 +125,25 @@ final class HttpKeystore {
 
     private void update(KeyMaterial own) throws IOException {
         if (!own.equals(written)) {
-            byte[] random = new byte[PASSWORD_BYTES];
-            new SecureRandom().nextBytes(random);
-            String fresh = HexFormat.of().formatHex(random);
-            write(own, fresh.toCharArray());
-            password = fresh;
+            if (!replaceInRunningServer(own)) {
+                // a new password changes the server's configuration, which restarts it
+                byte[] random = new byte[PASSWORD_BYTES];
+                new SecureRandom().nextBytes(random);
+                String fresh = HexFormat.of().formatHex(random);
+                write(own, fresh.toCharArray());
+                password = fresh;
+            }
             written = own;
             own.warnings(Instant.now()).forEach(warning -> LOG.warn("http.cert = {}: {}", sources.get(0), warning));
         }
+    }
+
+    private boolean replaceInRunningServer(KeyMaterial own) throws IOException {
+        if (password == null) {
+            return false;
+        }
+        write(own, password.toCharArray());
+        return reload.getAsBoolean();
     }
 
     private void write(KeyMaterial own, char[] secret) throws IOException {

@@ -17,7 +17,7 @@ class HttpKeystoreTest {
     void anUnusableFileIsReadAgainAfterARepairThatKeepsItsModificationTime(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("both.pem"), "");
         FileTime time = Files.getLastModifiedTime(file);
-        HttpKeystore keystore = new HttpKeystore(directory);
+        HttpKeystore keystore = new HttpKeystore(directory, () -> false);
         keystore.atStart(Map.of(Catalog.HTTP_PID, Map.of("cert", file.toString(), "key", file.toString())));
         assertThat(List.of(keystore.isStale(), keystore.isStale())).containsOnly(false);
 
