@@ -50,6 +50,11 @@ public interface ListenerInfo {
         return false;
     }
 
+    /** When the validity of the certificate that ends at {@link #certificateEnd} began; empty if that is unknown. */
+    default Optional<Instant> certificateStart() {
+        return Optional.empty();
+    }
+
     /** When the first certificate of the chain in use ends; empty without TLS. */
     default Optional<Instant> certificateEnd() {
         return Optional.empty();

@@ -428,4 +428,9 @@ final class Listener implements ListenerInfo {
     public Optional<Instant> certificateEnd() {
         return Optional.ofNullable(terms.certificates()).map(CertificateStore::end);
     }
+
+    @Override
+    public Optional<Instant> certificateStart() {
+        return Optional.ofNullable(terms.certificates()).map(CertificateStore::start);
+    }
 }

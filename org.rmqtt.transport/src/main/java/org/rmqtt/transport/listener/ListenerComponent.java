@@ -316,4 +316,9 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     public Optional<Instant> certificateEnd() {
         return listener == null ? Optional.empty() : listener.certificateEnd();
     }
+
+    @Override
+    public Optional<Instant> certificateStart() {
+        return listener == null ? Optional.empty() : listener.certificateStart();
+    }
 }

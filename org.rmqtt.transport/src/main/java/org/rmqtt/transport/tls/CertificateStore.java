@@ -35,7 +35,7 @@ public final class CertificateStore implements AutoCloseable {
     private final ScheduledExecutorService watcher;
     private volatile SslContext context;
     private volatile SslContext fragmentingContext;
-    private volatile Instant end;
+    private volatile X509Certificate firstToExpire;
     private volatile ClientTrust trust;
     private volatile Runnable onRevocation = () -> {};
     private volatile String certificateFailure = "";
@@ -164,7 +164,12 @@ public final class CertificateStore implements AutoCloseable {
 
     /** When the first certificate of the chain in force ends. */
     public Instant end() {
-        return end;
+        return firstToExpire.getNotAfter().toInstant();
+    }
+
+    /** When the validity of that certificate began. */
+    public Instant start() {
+        return firstToExpire.getNotBefore().toInstant();
     }
 
     /** Once the listener is open, a CRL that cannot be read does not keep a new certificate from being used. */
@@ -183,9 +188,8 @@ public final class CertificateStore implements AutoCloseable {
                     .forEach(warning ->
                             LOG.warn("Listener {}: {}: {}", listener, settings.clientAuthorities(), warning));
         }
-        end = own.chain().stream()
-                .map(each -> each.getNotAfter().toInstant())
-                .min(Comparator.naturalOrder())
+        firstToExpire = own.chain().stream()
+                .min(Comparator.comparing(X509Certificate::getNotAfter))
                 .orElseThrow();
         context = fresh;
         fragmentingContext = fragmenting;

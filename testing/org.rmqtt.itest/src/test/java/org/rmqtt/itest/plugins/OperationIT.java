@@ -46,6 +46,7 @@ class OperationIT {
         X509Bundle ending = new CertificateBuilder()
                 .subject("CN=localhost")
                 .setIsCertificateAuthority(true)
+                .notBefore(Instant.now().minus(Duration.ofDays(87)))
                 .notAfter(Instant.now().plus(Duration.ofDays(3)))
                 .buildSelfSigned();
         Path pem = Files.writeString(

@@ -55,7 +55,8 @@ public record NodeWatch(
         disk(dataDir.toFile().getUsableSpace(), dataDir.toFile().getTotalSpace())
                 .ifPresent(found::add);
         listeners.forEach(listener -> listener.certificateEnd()
-                .flatMap(end -> certificate(listener.name(), end, Instant.now()))
+                .flatMap(end -> certificate(
+                        listener.name(), listener.certificateStart().orElse(Instant.MIN), end, Instant.now()))
                 .ifPresent(found::add));
         if (cluster != null
                 && cluster.figures().containsKey("left_cluster")
@@ -101,8 +102,10 @@ public record NodeWatch(
                 : Optional.empty();
     }
 
-    static Optional<Finding> certificate(String listener, Instant end, Instant now) {
-        return end.isAfter(now.plus(CERTIFICATE_NOTICE))
+    /** ACME clients renew with a third of the lifetime left, so a short-lived certificate is reported only in its last quarter. */
+    static Optional<Finding> certificate(String listener, Instant start, Instant end, Instant now) {
+        Duration quarter = Duration.ofSeconds((end.getEpochSecond() - start.getEpochSecond()) / 4);
+        return end.isAfter(now.plus(CERTIFICATE_NOTICE)) || end.isAfter(now.plus(quarter))
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         "certificate",

@@ -97,13 +97,23 @@ class AlarmsTest {
     }
 
     @Test
+    void aSixDayCertificateIsReportedOnlyWhenItsRenewalIsOverdue() {
+        Instant end = Instant.EPOCH.plus(Duration.ofDays(6));
+
+        assertThat(NodeWatch.certificate("tls", Instant.EPOCH, end, end.minus(Duration.ofDays(2))))
+                .isEmpty();
+        assertThat(NodeWatch.certificate("tls", Instant.EPOCH, end, end.minus(Duration.ofDays(1))))
+                .isPresent();
+    }
+
+    @Test
     void disksCertificatesAndCopiesHaveTheirThresholds() {
         assertThat(NodeWatch.disk(900L << 20, 100L << 30)).isPresent();
         assertThat(NodeWatch.disk(900L << 20, 2L << 30)).isEmpty();
         assertThat(NodeWatch.disk(2L << 30, 100L << 30)).isEmpty();
-        assertThat(NodeWatch.certificate("tls", Instant.EPOCH.plus(Duration.ofDays(15)), Instant.EPOCH))
+        assertThat(NodeWatch.certificate("tls", Instant.MIN, Instant.EPOCH.plus(Duration.ofDays(15)), Instant.EPOCH))
                 .isEmpty();
-        assertThat(NodeWatch.certificate("tls", Instant.EPOCH.plus(Duration.ofDays(13)), Instant.EPOCH))
+        assertThat(NodeWatch.certificate("tls", Instant.MIN, Instant.EPOCH.plus(Duration.ofDays(13)), Instant.EPOCH))
                 .isPresent();
         assertThat(NodeWatch.copies(
                         Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 9L),
