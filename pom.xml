@@ -61,6 +61,7 @@
     <module>extensions/messaging/org.rmqtt.sparkplug</module>
     <module>extensions/operations/org.rmqtt.sys.topic</module>
     <module>extensions/operations/org.rmqtt.opentelemetry</module>
+    <module>extensions/operations/org.rmqtt.acme</module>
     <module>sdk/org.rmqtt.plugin.template</module>
     <module>sdk/org.rmqtt.testkit</module>
     <module>sdk/org.rmqtt.bom</module>

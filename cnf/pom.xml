@@ -106,6 +106,8 @@
     <jackson-core.version>2.23.1</jackson-core.version>
     <re2j.version>1.9</re2j.version>
     <jackson.version>2.23.1</jackson.version>
+    <acme4j.version>4.0.0</acme4j.version>
+    <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <jose4j.version>0.9.7</jose4j.version>
     <kafka.version>4.4.0</kafka.version>
     <jnats.version>2.26.4</jnats.version>

@@ -119,6 +119,7 @@ final class Activations {
                 redis();
             }
             case "opentelemetry" -> call("opentelemetry.OtlpSettings", "of", properties);
+            case "acme" -> call("acme.AcmeSettings", "of", properties);
             case "queue" -> queues();
             case "sys-topic" -> call("sys.topic.SysTopic", "wanted", properties);
             case "tenants" -> call("tenants.TenantPolicy", "of", properties);

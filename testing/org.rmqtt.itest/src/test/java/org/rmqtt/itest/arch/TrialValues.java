@@ -21,6 +21,9 @@ final class TrialValues {
 
     private static final Map<String, List<String>> VALID = Map.ofEntries(
             Map.entry("rmqtt-acl", List.of("rules = [['allow', 'all']]\n")),
+            Map.entry(
+                    "rmqtt-acme",
+                    List.of("hosts = ['localhost']\naccept_terms = true\ndirectory = 'https://127.0.0.1:1/'\n")),
             Map.entry("rmqtt-auth-file", List.of("password_file = 'passwd'\n[[listeners]]\nnames = ['tcp.a']\n")),
             Map.entry("rmqtt-auth-http", List.of("http_auth_req.url = 'http://127.0.0.1:1/'\n")),
             Map.entry("rmqtt-auth-jwt", List.of("hmac_secret = '" + "s".repeat(32) + "'\n")),

@@ -40,6 +40,12 @@ record SwapPlan(String bundle, String toml, String change) {
                 new SwapPlan("org.rmqtt.topic", "", "subscribes = [{topic_filter = 'auto/%d', qos = 1}]"));
         plans.put("rmqtt-bridge-origin", new SwapPlan("org.rmqtt.bridge", "", "egress_marker = ':egress%d:'"));
         add(plans, "rmqtt-acl", "rules = [['allow', 'all']]", "priority = %d");
+        add(
+                plans,
+                "rmqtt-acme",
+                "hosts = ['localhost']\naccept_terms = true\nchallenge_addr = '127.0.0.1:0'\ndirectory = 'https://"
+                        + dead + "/'",
+                "retry_interval = '%ds'");
         add(plans, "rmqtt-auth-file", "", "priority = %d");
         add(plans, "rmqtt-auth-http", "http_auth_req.url = '" + http + "'", "priority = %d");
         add(plans, "rmqtt-auth-jwt", "hmac_secret = '" + "s".repeat(32) + "'", "priority = %d");

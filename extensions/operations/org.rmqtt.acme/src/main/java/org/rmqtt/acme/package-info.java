@@ -1,0 +1,2 @@
+/** The plug-in {@code rmqtt-acme}. */
+package org.rmqtt.acme;
