@@ -1,5 +1,6 @@
 package org.rmqtt.launcher;
 
+import static org.rmqtt.launcher.CommandSpecs.flag;
 import static org.rmqtt.launcher.CommandSpecs.option;
 import static org.rmqtt.launcher.CommandSpecs.parameter;
 
@@ -18,6 +19,7 @@ import picocli.CommandLine.ParseResult;
 /** {@code rmqttd init}: takes a {@link Setup} from the options. On a terminal, it asks for what they leave open. */
 record InitRequest(ParseResult options) implements ToolRequest {
     private static final String NONE = "none";
+    private static final String LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory";
 
     static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("init");
@@ -33,6 +35,9 @@ record InitRequest(ParseResult options) implements ToolRequest {
         option(spec, "--user", "NAME", "The first user, who gets a random password. Default: admin.");
         option(spec, "--cert", "FILE", "The server's certificate chain, as PEM. Default: none, for one from a new CA.");
         option(spec, "--key", "FILE", "Its private key.");
+        flag(spec, "--acme", "Obtains and renews a public certificate for --host. The CA connects to port 80.");
+        option(spec, "--acme-url", "URL", "The directory of the ACME CA. Default: that of Let's Encrypt.");
+        flag(spec, "--accept-terms", "Accepts the terms of service of the ACME CA.");
         option(spec, "--alarm-url", "URL", "A web-hook for alarms. Default: log/alarms.log in the data directory.");
         option(spec, "--nodes", "HOSTS", "The nodes of a Raft cluster, with commas. Each gets a directory in DIR.");
         option(
@@ -67,15 +72,36 @@ record InitRequest(ParseResult options) implements ToolRequest {
 
     private Setup setup(Path directory) {
         List<String> nodes = list(value("--nodes", ""));
-        List<String> hosts =
-                list(ask("--host", "Host names that clients connect to", nodes.isEmpty() ? "localhost" : ""));
+        Optional<String> acmeUrl = acmeUrl();
+        List<String> hosts = list(ask(
+                "--host",
+                "Host names that clients connect to",
+                nodes.isEmpty() && acmeUrl.isEmpty() ? "localhost" : ""));
         String user = ask("--user", "First user", "admin");
-        String certAnswer = ask("--cert", "Certificate file, or none for a new CA", NONE);
+        String certAnswer = acmeUrl.isPresent()
+                ? value("--cert", NONE)
+                : ask("--cert", "Certificate file, or none for a new CA", NONE);
         Optional<Path> cert = path(certAnswer.equalsIgnoreCase(NONE) ? "" : certAnswer);
         Optional<Path> key = path(cert.isEmpty() ? value("--key", "") : ask("--key", "Key file", ""));
         String alarmUrl = ask("--alarm-url", "Web-hook for alarms", "file://log/alarms.log");
         Path installDir = path(value("--install-dir", "")).orElse(nodes.isEmpty() ? directory : Path.of("/etc/rmqtt"));
-        return new Setup(hosts, user, cert, key, alarmUrl, nodes, installDir);
+        return new Setup(hosts, user, cert, key, alarmUrl, nodes, installDir, acmeUrl);
+    }
+
+    private Optional<String> acmeUrl() {
+        if (!options.hasMatchedOption("--acme")) {
+            if (options.hasMatchedOption("--acme-url") || options.hasMatchedOption("--accept-terms")) {
+                throw new IllegalArgumentException("--acme-url and --accept-terms require --acme");
+            }
+            return Optional.empty();
+        }
+        String url = value("--acme-url", LETS_ENCRYPT);
+        String terms = "the terms of service "
+                + (url.equals(LETS_ENCRYPT) ? "at https://letsencrypt.org/repository/" : "of " + url);
+        if (!ask("--accept-terms", "Do you accept " + terms + "?", "no").matches("(?i)true|y|yes")) {
+            throw new IllegalArgumentException("--acme requires --accept-terms; read " + terms + " first");
+        }
+        return Optional.of(url);
     }
 
     private String value(String option, String absent) {

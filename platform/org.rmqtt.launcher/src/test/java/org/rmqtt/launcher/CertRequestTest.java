@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.launcher.init.Installer;
 import org.rmqtt.launcher.init.Setup;
 import org.rmqtt.launcher.x509.Pem;
@@ -50,20 +52,47 @@ class CertRequestTest {
 
     private static void install(Path directory, Path installDir, String... nodes) throws IOException {
         Setup setup = new Setup(
-                List.of("mqtt"), "admin", Optional.empty(), Optional.empty(), "file://a", List.of(nodes), installDir);
+                List.of("mqtt"),
+                "admin",
+                Optional.empty(),
+                Optional.empty(),
+                "file://a",
+                List.of(nodes),
+                installDir,
+                Optional.empty());
         new Installer(setup, (file, user, password) -> Files.writeString(file, user + ":hash\n"))
                 .install(directory, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     }
 
     private String cert(int exitCode, String line) throws Exception {
+        return rmqttd(exitCode, "cert " + line);
+    }
+
+    private String rmqttd(int exitCode, String line) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(printed, true, UTF_8);
-        String[] words = Stream.of(("cert " + line).split(" ", -1))
+        String[] words = Stream.of(line.split(" ", -1))
                 .map(word -> word.replace("DIR", root.toString()))
                 .toArray(String[]::new);
         int actual = CommandLineOptions.parse(words, out, out).request().send(null, out, out);
         assertThat(actual).as("%s: %s", line, printed).isEqualTo(exitCode);
         return printed.toString(UTF_8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--acme --host mqtt, requires --accept-terms; read the terms of service of https://127.0.0.1:1",
+        "--acme --host mqtt --accept-terms=false, requires --accept-terms",
+        "--acme --accept-terms, requires --host",
+        "--acme --accept-terms --nodes a, requires --host",
+        "--acme --accept-terms --host 10.0.0.1, requires DNS names",
+        "--acme --accept-terms --host mqtt --cert a --key a, exclude each other",
+        "--accept-terms --host mqtt, require --acme"
+    })
+    void initRefusesAnIncompleteAcmeSetup(String options, String problem) throws Exception {
+        assertThat(rmqttd(2, "init DIR --acme-url https://127.0.0.1:1 " + options))
+                .contains(problem);
+        assertThat(root).isEmptyDirectory();
     }
 
     private X509Certificate certificate(String file) throws IOException {

@@ -95,6 +95,7 @@ class CommandCoverageIT {
                         + " --install-dir installed" + CERTIFICATE,
                 0,
                 "ada");
+        run("init", "public --acme --accept-terms --acme-url https://127.0.0.1:1/ --host localhost", 0, "Port 80");
         run("init", "mismatch --cert authority.pem --key node.key", 2, "node.key does not match the certificate");
         assertThat(directory.resolve("mismatch")).doesNotExist();
         run("passwd", "--delete site/127.0.0.1/passwd ada", 0, "");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.rmqtt.launcher.init.PrivateFiles;
+import org.rmqtt.launcher.init.Setup;
 import org.rmqtt.support.toml.FileText;
 import org.rmqtt.support.toml.TomlText;
 
@@ -78,9 +79,13 @@ final class NodeSettings {
     /** Where the broker finds the files of this directory. */
     Path installDir() {
         Path certificate = Path.of(value("listener.defaults.cert"));
-        return certificate.isAbsolute() && certificate.endsWith(CaDirectory.SERVER_FILE)
+        return certificate.isAbsolute() && (certificate.endsWith(CaDirectory.SERVER_FILE) || usesAcme())
                 ? certificate.resolveSibling(".").normalize()
                 : home;
+    }
+
+    private boolean usesAcme() {
+        return Path.of(value("listener.defaults.cert")).endsWith(Setup.ACME_FILE);
     }
 
     boolean hasPasswordUser(String name) throws IOException {
@@ -110,6 +115,12 @@ final class NodeSettings {
                 List.of("client_ca_certs", quote(installDir().resolve(CaDirectory.CA))),
                 List.of("client_crl", quote(installDir().resolve(CaDirectory.CRL))))) {
             edited = TomlText.of(edited).with(LISTENER + "." + setting.get(0), setting.get(1));
+        }
+        if (usesAcme()) {
+            // devices trust ca.pem, and many cannot follow the changing roots of a public CA
+            Path certificate = installDir().resolve(CaDirectory.SERVER_FILE);
+            edited = TomlText.of(edited).with(LISTENER + ".cert", quote(certificate));
+            edited = TomlText.of(edited).with(LISTENER + ".key", quote(CaDirectory.keyFile(certificate)));
         }
         files.put(file(), edited);
     }

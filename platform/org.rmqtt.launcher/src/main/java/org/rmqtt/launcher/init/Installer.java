@@ -83,6 +83,10 @@ public final class Installer {
             files.put(directory.resolve("ca.key"), Pem.of(ca.key()));
             shared.put("server.pem", Pem.of(ca.issueServer(setup.names(), keys.getPublic(), LocalCa.DEFAULT_DAYS)));
             shared.put("server.key", Pem.of(keys.getPrivate()));
+            if (setup.acmeUrl().isPresent()) {
+                // the listeners open with it, and the plug-in replaces it
+                shared.put(Setup.ACME_FILE, shared.get("server.pem") + shared.get("server.key"));
+            }
         } catch (GeneralSecurityException e) {
             throw new IOException("failed to issue the certificates: " + e, e);
         }
@@ -122,10 +126,17 @@ public final class Installer {
 
     private void explain(Path directory, List<Path> homes, PrintStream out) {
         out.println("Wrote the configuration to " + directory);
-        out.println("The token for the dashboard, http://127.0.0.1:6060/dashboard/, is in "
+        boolean isPublic = setup.acmeUrl().isPresent();
+        String dashboard = isPublic ? "https://" + setup.hosts().get(0) : "http://127.0.0.1";
+        out.println("The token for the dashboard, " + dashboard + ":6060/dashboard/, is in "
                 + homes.get(0).resolve(NodeFiles.API_FILE));
+        if (isPublic) {
+            out.println("The dashboard listens only on 127.0.0.1 until you set http.laddr in rmqtt.toml.");
+            out.println("Port 80 of " + String.join(", ", setup.hosts()) + " must lead to the broker.");
+            out.println("Until the CA has issued the certificate, the broker uses one from ca.pem.");
+        }
         Optional<Path> trusted = Optional.of(directory.resolve("ca.pem"))
-                .filter(any -> setup.cert().isEmpty());
+                .filter(any -> setup.cert().isEmpty() && !isPublic);
         trusted.ifPresent(file ->
                 out.println("Give " + file + " to the clients. Only rmqttd cert needs ca.key; keep it secret."));
         for (int i = 0; i < setup.nodes().size(); i++) {

@@ -3,10 +3,12 @@ package org.rmqtt.launcher.init;
 import static java.util.stream.Collectors.joining;
 import static org.rmqtt.launcher.init.Quoting.quote;
 
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The configuration files of each node. All nodes get the same secrets. */
@@ -31,7 +33,7 @@ final class NodeFiles {
     /** The texts by relative path. */
     Map<String, String> of(int nodeId) {
         Map<String, String> files = new LinkedHashMap<>();
-        files.put("rmqtt.toml", main(nodeId));
+        files.put("rmqtt.toml", main(nodeId) + (setup.acmeUrl().isPresent() ? dashboard() : ""));
         files.put(
                 "plugins/rmqtt-acl.toml",
                 """
@@ -79,6 +81,7 @@ final class NodeFiles {
                 rule.alarm_cleared = [{ action = "cleared" }]
                 """
                         .formatted(quote(setup.alarmUrl())));
+        setup.acmeUrl().ifPresent(url -> files.put("plugins/rmqtt-acme.toml", acme(url)));
         if (isCluster()) {
             files.put(
                     "plugins/rmqtt-cluster-raft.toml",
@@ -94,12 +97,42 @@ final class NodeFiles {
         return files;
     }
 
+    private String acme(String url) {
+        return """
+                # The CA connects to port 80 of these hosts. Any node can answer; see docs/reference/acme.md.
+                hosts = [%s]
+                directory = %s
+                accept_terms = true
+                file = %s
+                """
+                .formatted(
+                        setup.hosts().stream().map(Quoting::quote).collect(joining(", ")),
+                        quote(url),
+                        quote(acmeFile()));
+    }
+
+    private Path acmeFile() {
+        return setup.installDir().resolve(Setup.ACME_FILE);
+    }
+
+    private String dashboard() {
+        return """
+
+                # The dashboard and the HTTP API use HTTPS. Set http.laddr to reach them from other machines.
+                http.cert = %1$s
+                http.key = %1$s
+                #http.laddr = "0.0.0.0:6060"
+                """
+                .formatted(quote(acmeFile()));
+    }
+
     private boolean isCluster() {
         return !setup.nodes().isEmpty();
     }
 
     private String main(int nodeId) {
-        String cluster = isCluster() ? ", \"rmqtt-cluster-raft\"" : "";
+        Optional<Path> acme = setup.acmeUrl().map(any -> acmeFile());
+        String plugins = (isCluster() ? ", \"rmqtt-cluster-raft\"" : "") + (acme.isPresent() ? ", \"rmqtt-acme\"" : "");
         String tickets = isCluster()
                 ? "listener.defaults.ticket_secret_file = "
                         + quote(setup.installDir().resolve("ticket.secret")) + "\n"
@@ -140,9 +173,9 @@ final class NodeFiles {
                 """
                 .formatted(
                         nodeId,
-                        cluster,
-                        quote(setup.cert().orElse(setup.installDir().resolve("server.pem"))),
-                        quote(setup.key().orElse(setup.installDir().resolve("server.key"))),
+                        plugins,
+                        quote(acme.or(setup::cert).orElse(setup.installDir().resolve("server.pem"))),
+                        quote(acme.or(setup::key).orElse(setup.installDir().resolve("server.key"))),
                         tickets);
     }
 

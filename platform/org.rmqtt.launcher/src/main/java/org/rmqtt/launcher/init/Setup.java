@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param cert the server's certificate chain; empty to have one issued
  * @param nodes the hosts of a cluster; empty for a single node
  * @param installDir where the broker will find the files
+ * @param acmeUrl the directory URL of an ACME CA whose terms the user has accepted; empty for none
  */
 public record Setup(
         List<String> hosts,
@@ -22,14 +23,25 @@ public record Setup(
         Optional<Path> key,
         String alarmUrl,
         List<String> nodes,
-        Path installDir) {
+        Path installDir,
+        Optional<String> acmeUrl) {
     private static final String HOST = "[A-Za-z0-9][A-Za-z0-9.-]{0,252}|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}";
+    private static final String DNS_NAME = "([A-Za-z0-9][A-Za-z0-9-]*\\.)*[A-Za-z][A-Za-z0-9-]*";
+
+    /** The file to which {@code rmqtt-acme} writes the certificate and its key. */
+    public static final String ACME_FILE = "acme.pem";
 
     /** What a user name may be. It is also safe as a file name and as a common name. */
     public static final String USER = "\\w[\\w.@-]{0,63}";
 
     /** Checks the values. */
     public Setup {
+        if (acmeUrl.isPresent()) {
+            require(acmeUrl.get().matches("https://\\S+"), "--acme-url: expected an https:// URL");
+            require(cert.isEmpty(), "--acme and --cert exclude each other");
+            require(!hosts.isEmpty(), "--acme requires --host with the public DNS names");
+            hosts.forEach(host -> require(host.matches(DNS_NAME), "--acme requires DNS names, but --host has " + host));
+        }
         require(!hosts.isEmpty() || !nodes.isEmpty(), "--host is empty");
         Stream.concat(hosts.stream(), nodes.stream()).forEach(Setup::requireHost);
         require(Set.copyOf(nodes).size() == nodes.size(), "--nodes names a host twice");

@@ -27,7 +27,8 @@ class InstallerTest {
     private String installFor(Path installDir, String... nodes) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         Optional<Path> pem = Optional.of(Files.writeString(directory.resolve("own.pem"), ""));
-        Setup setup = new Setup(List.of("mqtt"), "ada", pem, pem, "https://a/\"b", List.of(nodes), installDir);
+        Setup setup = new Setup(
+                List.of("mqtt"), "ada", pem, pem, "https://a/\"b", List.of(nodes), installDir, Optional.empty());
         new Installer(setup, (file, user, password) -> Files.writeString(file, user))
                 .install(directory, new PrintStream(printed, true, UTF_8));
         return printed.toString(UTF_8);
