@@ -42,6 +42,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("greedy-clients", 2, any -> true, false, GreedyStep::run),
             new Step("faulty-plugin", 1, any -> true, false, FaultyPluginStep::run),
             new Step("rotate-certificate", 2, any -> true, false, SettingSteps::rotateCertificate),
+            new Step("revoke-device", 1, any -> true, false, CertificateStep::run),
             new Step("restart-bundle", 4, any -> true, false, PluginSteps::restartBundle),
             new Step("update-bundle", 5, any -> true, false, PluginSteps::updateBundle),
             new Step("bad-update", 2, any -> true, false, BadUpdateStep::run),
