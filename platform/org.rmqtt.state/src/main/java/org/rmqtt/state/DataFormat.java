@@ -58,7 +58,7 @@ public enum DataFormat {
     OVERRIDES(BrokerState.BACKFILLS, "1f10ef42", "load/Overrides", "StateFile", "LegacyOverrides"),
     USERS(BrokerState.BACKFILLS, "6f9589fb", "auth/file/PasswordFile", "UserOverrides"),
     REVOCATION_LISTS(BrokerState.BACKFILLS, "2c7f21a7", "CrlHistoryFile"),
-    ACME_STATE(BrokerState.BACKFILLS, "0", "AcmeState", "AccountKey", "acme/StateStore", "acme/PeerExchange"),
+    ACME_STATE(BrokerState.BACKFILLS, "466d3c5e", "AcmeState", "AccountKey", "acme/StateStore", "acme/PeerExchange"),
     REQUIRED_PLUGINS(BrokerState.BACKFILLS, "56e75671", "RequiredPlugins"),
     WORK_QUEUES(BrokerState.BACKFILLS, "663e0a8a", "queue/Frame", "queue/Envelope"),
     RECEIPTS(BrokerState.BACKFILLS, "f3a5778c", "storage/Receipts"),

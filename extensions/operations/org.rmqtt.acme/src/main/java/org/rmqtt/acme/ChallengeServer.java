@@ -98,7 +98,7 @@ final class ChallengeServer implements AutoCloseable {
         if (connections.size() == MAX_CONNECTIONS) {
             Channel oldest = connections.iterator().next();
             connections.remove(oldest);
-            oldest.close();
+            var unused = oldest.close();
         }
         connections.add(channel);
         channel.closeFuture().addListener(closed -> connections.remove(channel));
@@ -132,7 +132,7 @@ final class ChallengeServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            context.close();
+            var unused = context.close();
         }
     }
 

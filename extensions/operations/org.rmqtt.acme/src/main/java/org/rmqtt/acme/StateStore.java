@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicReference;
 import org.rmqtt.api.config.OwnerFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +15,7 @@ final class StateStore {
     private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
 
     private final Path file;
-    private final AtomicReference<AcmeState> state = new AtomicReference<>(AcmeState.EMPTY);
+    private volatile AcmeState state = AcmeState.EMPTY;
     private boolean isLoaded;
 
     StateStore(Path dataDir) {
@@ -24,12 +23,14 @@ final class StateStore {
     }
 
     AcmeState get() {
-        return state.get();
+        return state;
     }
 
     /** Takes a state if it is later than the present one. Does not block. */
-    void merge(AcmeState other) {
-        state.updateAndGet(own -> other.version().isAfter(own.version()) ? other : own);
+    synchronized void merge(AcmeState other) {
+        if (other.version().isAfter(state.version())) {
+            state = other;
+        }
     }
 
     /** Reads the state, unless that has been done. */

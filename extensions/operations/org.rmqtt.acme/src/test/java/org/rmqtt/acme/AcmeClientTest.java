@@ -9,6 +9,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
@@ -25,7 +26,7 @@ import org.shredzone.acme4j.toolbox.AcmeUtils;
 
 /** What Debian's Pebble cannot show. */
 class AcmeClientTest {
-    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final String base = "http://127.0.0.1:" + server.getAddress().getPort();
 
     AcmeClientTest() throws IOException {

@@ -91,22 +91,19 @@ class RenewerTest {
     private PeerNetwork network(long id, int size) {
         return (PeerNetwork) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {PeerNetwork.class}, (proxy, method, arguments) -> {
-                    switch (method.getName()) {
-                        case "answer":
-                            online.put(id, (Function<PeerNetwork.Question, byte[]>) arguments[1]);
-                            return null;
-                        case "peers":
-                            return LongStream.rangeClosed(1, size)
-                                    .filter(each -> each != id)
-                                    .boxed()
-                                    .toList();
-                        default:
-                            Function<PeerNetwork.Question, byte[]> peer = online.get((Long) arguments[0]);
-                            return peer == null
-                                    ? CompletableFuture.failedFuture(new IOException("offline"))
-                                    : CompletableFuture.completedFuture(
-                                            peer.apply(new PeerNetwork.Question(id, (byte[]) arguments[2])));
+                    if (method.getName().equals("answer")) {
+                        return online.put(id, (Function<PeerNetwork.Question, byte[]>) arguments[1]);
+                    } else if (method.getName().equals("peers")) {
+                        return LongStream.rangeClosed(1, size)
+                                .filter(each -> each != id)
+                                .boxed()
+                                .toList();
                     }
+                    Function<PeerNetwork.Question, byte[]> peer = online.get((Long) arguments[0]);
+                    return peer == null
+                            ? CompletableFuture.failedFuture(new IOException("offline"))
+                            : CompletableFuture.completedFuture(
+                                    peer.apply(new PeerNetwork.Question(id, (byte[]) arguments[2])));
                 });
     }
 
