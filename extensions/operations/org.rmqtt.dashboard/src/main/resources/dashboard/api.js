@@ -16,15 +16,18 @@ export const may = (scope) => SCOPES.indexOf(caller.scope) >= SCOPES.indexOf(sco
 
 const failure = (status, message) => Object.assign(new Error(message), { status });
 
-export async function call(method, path, body) {
-  if (/[^ -\xff]/.test(token.get())) throw failure(401, t("This token is invalid or has expired."));
+export const call = (method, path, body) => send(method, "/api/v1" + path, body);
+
+export async function send(method, path, body) {
+  const bearer = path.startsWith("/api/") ? token.get() : "";
+  if (/[^ -\xff]/.test(bearer)) throw failure(401, t("This token is invalid or has expired."));
   const headers = {};
-  if (token.get()) headers.Authorization = "Bearer " + token.get();
+  if (bearer) headers.Authorization = "Bearer " + bearer;
   const isJar = body instanceof Blob;
   if (body !== undefined) headers["Content-Type"] = isJar ? "application/java-archive" : "application/json";
   // a trace is ended while its tab closes
   const request = { method, headers, body: isJar ? body : JSON.stringify(body), keepalive: method === "DELETE" };
-  const response = await fetch(location.origin + "/api/v1" + path, request).catch(() => {
+  const response = await fetch(location.origin + path, request).catch(() => {
     throw failure(0, t("The node that serves this page is unreachable."));
   });
   const type = response.headers.get("Content-Type") || "";

@@ -1,8 +1,8 @@
 // The frame: menu, health strip and signing in. It draws the page that stands behind #.
 // A page is a function from its query to its content; it may have `seconds` after which it is drawn anew, and `leave`.
-import { caller, get, may, token } from "/dashboard/api.js";
+import { caller, get, may } from "/dashboard/api.js";
 import { el, fill } from "/dashboard/dom.js";
-import { field, form } from "/dashboard/forms.js";
+import { identity, restorePage, signInPage, signOut } from "/dashboard/login.js";
 import { menu, pages } from "/dashboard/menu.js";
 import { setHosts } from "/dashboard/nodes.js";
 import { strip } from "/dashboard/pages/alarms.js";
@@ -29,10 +29,10 @@ function drawMenu() {
     isMenuOpen = !isMenuOpen;
     drawMenu();
   };
-  const signOut = () => {
+  const leave = async () => {
     pages[current].draw.leave?.();
     clearTimeout(timer);
-    token.set("");
+    await signOut();
     location.reload();
   };
   const entry = ([name, page]) => may(page.scope) && link(t(page.title), name, {}, { "aria-current": name === current && "page" });
@@ -47,11 +47,12 @@ function drawMenu() {
     el(
       "div",
       {},
+      identity(leave),
       menu.map((part) => el("div", { class: "part" }, Object.entries(part).map(entry))),
       el("a", { href: "/dashboard/api.html" }, t("Try the API")),
+      may("administer") && el("a", { href: "/system/console" }, t("Web console")),
       el("select", { "aria-label": t("Language"), onchange: (event) => speak(event.target.value) }, languages),
       language !== "en" && el("p", { class: "soft" }, t("Model-translated")),
-      Boolean(caller.name) && el("button", { onclick: signOut }, t("Sign out")),
     ),
   );
 }
@@ -65,14 +66,6 @@ async function identify() {
   setHosts(hosts);
   drawHealth();
 }
-
-const signIn = () =>
-  form("Sign in", field("token", "HTTP API token", { type: "password", autocomplete: "current-password" }), (entered) => {
-    token.set(entered.token.trim());
-    return identify().catch((error) => {
-      throw error.status === 401 ? new Error(t("This token is invalid or has expired.")) : error;
-    });
-  });
 
 async function drawHealth() {
   fill(health, caller.scope && (await strip().catch((error) => badge("bad", error.message))));
@@ -100,6 +93,7 @@ async function show() {
   try {
     if (!caller.scope) await identify();
     drawMenu();
+    fill(title, t(pages[name].title));
     const fresh = await draw(Object.fromEntries(new URLSearchParams(query)));
     if (mine !== drawing) return;
     fill(content, fresh);
@@ -111,10 +105,14 @@ async function show() {
   } catch (error) {
     if (mine !== drawing) return;
     if (error.status === 401) {
-      caller.scope = caller.name = null;
+      caller.scope = caller.name = caller.kind = null;
       drawMenu();
       drawHealth();
-      return fill(content, signIn());
+      const ways = await signInPage(identify);
+      if (mine !== drawing) return;
+      fill(title, t("Sign in"));
+      fill(trouble);
+      return fill(content, ways);
     }
     fill(trouble, el("p", { class: "notice bad" }, error.message));
   }
@@ -141,4 +139,5 @@ window.addEventListener("refresh", show);
 window.addEventListener("pagehide", () => pages[current].draw.leave?.());
 setInterval(drawHealth, STRIP_MILLIS);
 setInterval(() => caller.scope && loadHosts().then(setHosts), STRIP_MILLIS);
+restorePage();
 show();

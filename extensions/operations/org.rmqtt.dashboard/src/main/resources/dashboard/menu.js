@@ -1,5 +1,6 @@
 // All pages, by their names behind #.
 import { bans, users } from "/dashboard/pages/access.js";
+import { accounts } from "/dashboard/pages/accounts.js";
 import { alarms } from "/dashboard/pages/alarms.js";
 import { backlog } from "/dashboard/pages/backlog.js";
 import { bridges } from "/dashboard/pages/bridges.js";
@@ -46,6 +47,7 @@ export const menu = [
     plugins: page("Plug-ins", plugins),
   },
   {
+    accounts: page("Accounts", accounts, "administer"),
     tokens: page("API tokens", tokens, "administer"),
     configuration: page("Configuration", configuration, "administer"),
     history: page("Configuration history", history, "administer"),

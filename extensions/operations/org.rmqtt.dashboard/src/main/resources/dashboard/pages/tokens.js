@@ -7,7 +7,7 @@ import { nodeName } from "/dashboard/nodes.js";
 import { badge, heading, missing, PAGE, pager, table, warning } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
 
-const SCOPES = [
+export const SCOPES = [
   ["read", "read: view only"],
   ["operate", "operate: also kick, ban, publish, trace"],
   ["administer", "administer: full access"],
@@ -24,7 +24,7 @@ async function revoke(name) {
 }
 
 export async function tokens() {
-  if (!caller.name) return warning(t("The API requires no token and accepts local requests only. To use tokens, set http_bearer_token in rmqtt-http-api."));
+  if (!caller.name) return warning(t("The API requires no authentication and accepts local requests only. To use tokens, create an account first."));
   const end = (name) => risky("Revoke", t("Revoke {0}? Requests with this token will be rejected.", name), () => revoke(name));
   const rows = (await get("/tokens")).map((each) => [each.name, each.scope, time(each.since), each.until && time(each.until), end(each.name)]);
   const fields = [field("name", "Name", { required: true }), choice("scope", "Scope", SCOPES), field("duration", "Duration (30m, 7d, forever)", { value: "90d", required: true })];
@@ -40,6 +40,6 @@ export async function audit(query) {
     search("audit", query, field("part", "Contains", { value: query.part })),
     missing(errors),
     pager("audit", query, Math.min(PAGE, rest.length), rest.length > PAGE, found.length),
-    table(["Time", "Token", "Address", "Node", "Request", "Detail", "Status"], rest.slice(0, PAGE).map(row)),
+    table(["Time", "Name", "Address", "Node", "Request", "Detail", "Status"], rest.slice(0, PAGE).map(row)),
   ];
 }

@@ -25,13 +25,17 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.http.RequestOrigin;
+import org.rmqtt.api.login.LoginException;
+import org.rmqtt.api.login.Logins;
+import org.rmqtt.api.login.Operator;
 import org.rmqtt.api.operation.AuditLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Guards the web console with HTTP basic authentication. At the first start a password is made, shown once and kept as a
- * hash in the data folder; a configured one takes its place. No default credential works.
+ * Guards the web console. It admits operators with the scope {@code administer}, and its own user, who does not depend on the HTTP API.
+ * That user's password is generated at the first start, shown once and stored as a hash, unless one is configured. No default
+ * credential works.
  */
 @Component(name = "org.rmqtt.console", property = "webconsole.security.provider.id=org.rmqtt.console")
 @Designate(ocd = ConsoleSecurity.Config.class)
@@ -68,6 +72,9 @@ public final class ConsoleSecurity implements SecurityProvider {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile AuditLog auditLog;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile Logins logins;
 
     /** Reads the hash, or makes a password and shows it. */
     @Activate
@@ -107,53 +114,120 @@ public final class ConsoleSecurity implements SecurityProvider {
             response.setStatus(HttpServletResponse.SC_FORBIDDEN);
             return null;
         }
+        Optional<Operator> signedIn = signedIn(request);
+        Optional<Operator> operator = signedIn.filter(Operator::isAdministrator)
+                .or(() -> basic(request))
+                .or(() -> signedIn);
+        if (operator.isEmpty()) {
+            challenge(response, "Enter an account or the console's password");
+            return null;
+        }
+        String name = operator.get().name();
+        if (!operator.get().isAdministrator()) {
+            refuse(response, HttpServletResponse.SC_FORBIDDEN, "The web console requires the scope administer");
+            return null;
+        }
+        request.setAttribute(AUTHOR, name + " (console)");
+        if (isChange) {
+            audit(request, name);
+        }
+        return name;
+    }
+
+    /** The login of the dashboard. A request that may act must show that the console's own page has sent it. */
+    private Optional<Operator> signedIn(HttpServletRequest request) {
+        boolean mayAct = !RequestOrigin.isSafe(request.getMethod()) || request.getQueryString() != null;
+        return Optional.ofNullable(logins)
+                .filter(service -> !mayAct || isFromOwnPage(request))
+                .flatMap(service -> service.identify(request::getHeader));
+    }
+
+    /** Over plain HTTP a GET has neither of the first two headers, and SameSite does not stop another port or a sibling domain. */
+    private static boolean isFromOwnPage(HttpServletRequest request) {
+        if (request.getHeader("Sec-Fetch-Site") != null || request.getHeader("Origin") != null) {
+            return !RequestOrigin.isForeign(request::getHeader);
+        }
+        return String.valueOf(request.getHeader("Referer"))
+                .replaceFirst("^https?://", "")
+                .startsWith(request.getHeader("Host") + "/");
+    }
+
+    /** The console's own user, or a local account. */
+    private Optional<Operator> basic(HttpServletRequest request) {
         String header = request.getHeader("Authorization");
-        if (header != null && header.regionMatches(true, 0, BASIC, 0, BASIC.length()) && matches(header)) {
-            request.setAttribute(AUTHOR, user + " (console)");
-            if (isChange) {
-                audit(request);
+        if (header == null) {
+            return Optional.empty();
+        }
+        String[] credentials = decode(header).split(":", 2);
+        String why = "invalid user name or password";
+        Logins accounts = logins;
+        if (credentials.length == 2
+                && !user.isBlank()
+                && credentials[0].equals(user)
+                && password.matches(credentials[1])) {
+            return Optional.of(new Operator(user, "administer"));
+        } else if (credentials.length == 2 && accounts != null) {
+            try {
+                return Optional.of(
+                        accounts.verify(credentials[0], credentials[1], request.getRemoteAddr(), request::getHeader));
+            } catch (LoginException e) {
+                why = e.getMessage();
             }
-            return user;
         }
-        if (header != null) {
-            LOG.warn(
-                    "Web console authentication failed for {}: invalid user name or password", request.getRemoteAddr());
-        }
+        LOG.warn("Web console authentication failed for {}: {}", request.getRemoteAddr(), why);
+        return Optional.empty();
+    }
+
+    private static void challenge(HttpServletResponse response, String advice) {
         response.setHeader("WWW-Authenticate", "Basic realm=\"RMQTT\", charset=\"UTF-8\"");
-        response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
-        return null;
+        refuse(response, HttpServletResponse.SC_UNAUTHORIZED, advice);
+    }
+
+    private static void refuse(HttpServletResponse response, int status, String why) {
+        response.setStatus(status);
+        response.setContentType("text/html;charset=UTF-8");
+        try {
+            response.getWriter()
+                    .print("<!doctype html><title>RMQTT</title><p>" + why
+                            + ". You can sign in on <a href=\"/dashboard/\">the dashboard</a>.");
+        } catch (IOException e) {
+            LOG.debug("Failed to send a refusal", e);
+        }
     }
 
     /** Names the action and the keys of a form, never their values. */
-    private void audit(HttpServletRequest request) {
+    private void audit(HttpServletRequest request, String who) {
         boolean isForm = String.valueOf(request.getContentType()).startsWith("application/x-www-form-urlencoded");
         String about = Stream.of("action", "propertylist", "delete")
                 .filter(name -> isForm && request.getParameter(name) != null)
                 .map(name -> name + "=" + request.getParameter(name).replaceAll("\\p{Cntrl}", "?"))
                 .collect(Collectors.joining(" "));
         String what = request.getMethod() + " " + request.getRequestURI();
-        AUDIT.info("{} from {}: {} by {}", what, request.getRemoteAddr(), about, user);
+        AUDIT.info("{} from {}: {} by {}", what, request.getRemoteAddr(), about, who);
         Optional.ofNullable(auditLog)
-                .ifPresent(log -> log.record(user + " (console)", request.getRemoteAddr(), what, about));
+                .ifPresent(log -> log.record(who + " (console)", request.getRemoteAddr(), what, about));
     }
 
-    private boolean matches(String header) {
-        String credentials;
+    /** Empty if the header is not one of basic authentication. */
+    private static String decode(String header) {
+        if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
+            return "";
+        }
         try {
             byte[] decoded =
                     Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
-            credentials = new String(decoded, StandardCharsets.UTF_8);
+            return new String(decoded, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            return false;
+            return "";
         }
-        int colon = credentials.indexOf(':');
-        return colon > 0
-                && credentials.substring(0, colon).equals(user)
-                && password.matches(credentials.substring(colon + 1));
     }
 
     @Override
     public void logout(HttpServletRequest request, HttpServletResponse response) {
+        Logins service = logins;
+        if (service != null && isFromOwnPage(request)) {
+            service.signOut(request.getRemoteAddr(), request::getHeader);
+        }
         response.setHeader("WWW-Authenticate", "Basic realm=\"RMQTT\"");
         response.setStatus(HttpServletResponse.SC_UNAUTHORIZED);
     }

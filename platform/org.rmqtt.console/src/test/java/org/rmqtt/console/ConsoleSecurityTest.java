@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -63,7 +65,9 @@ class ConsoleSecurityTest {
                 }),
                 stub(
                         HttpServletResponse.class,
-                        (method, arguments) -> response.put(method, arguments[arguments.length - 1])));
+                        (method, arguments) -> method.equals("getWriter")
+                                ? new PrintWriter(Writer.nullWriter())
+                                : response.put(method, arguments[arguments.length - 1])));
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -59,6 +60,8 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.login.IdentityProvider;
+import org.rmqtt.api.login.Logins;
 import org.rmqtt.api.operation.AlarmListener;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.operation.Alarms;
@@ -98,6 +101,7 @@ import org.rmqtt.http.api.figures.JvmFigures;
 import org.rmqtt.http.api.figures.NodeFigures;
 import org.rmqtt.http.api.figures.TaskFigures;
 import org.rmqtt.http.api.http.ApiConfig;
+import org.rmqtt.http.api.http.ApiGate;
 import org.rmqtt.http.api.http.ApiServlet;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Audit;
@@ -106,6 +110,9 @@ import org.rmqtt.http.api.http.OpenApiServlet;
 import org.rmqtt.http.api.http.RecentRows;
 import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
+import org.rmqtt.http.api.login.AccountEndpoints;
+import org.rmqtt.http.api.login.LoginService;
+import org.rmqtt.http.api.login.LoginServlet;
 import org.rmqtt.http.api.node.AccessActions;
 import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
@@ -170,6 +177,8 @@ public final class HttpApi implements ConfigurationListener {
     private final List<ServiceRegistration<?>> servlets = new ArrayList<>();
     private final Health health;
     private final Tokens tokens;
+    private final LoginService logins;
+    private final ApiGate gate;
     private final Audit audit;
     private final Traces traces;
     private final AlarmBoard alarms;
@@ -195,6 +204,8 @@ public final class HttpApi implements ConfigurationListener {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile QueueControl queueControl;
+
+    private final AtomicReference<IdentityProvider> identityProvider = new AtomicReference<>();
 
     /** The newest first. */
     private final List<BridgeControl> bridges = new CopyOnWriteArrayList<>();
@@ -283,6 +294,10 @@ public final class HttpApi implements ConfigurationListener {
         RecentRows changes = new RecentRows(data.resolve("http-api-audit"));
         audit = new Audit(runtime.nodeId(), changes);
         new TokenEndpoints(queries, tokens, changes, cluster, executor).addTo(all);
+        logins = new LoginService(
+                data, queries, () -> Optional.ofNullable(identityProvider.get()), executor, this::reopen);
+        gate = new ApiGate(tokens, logins::hasAccounts, logins::caller);
+        new AccountEndpoints(logins, tokens, cluster, executor).addTo(all);
         alarms = new AlarmBoard(
                 runtime.nodeId(),
                 findings(registry, queues, data),
@@ -316,6 +331,8 @@ public final class HttpApi implements ConfigurationListener {
         services.add(context.registerService(Alarms.class, alarms, null));
         services.add(context.registerService(AuditLog.class, audit, null));
         services.add(context.registerService(ConfigScope.class, new TokenScope(tokens), null));
+        services.add(context.registerService(ConfigScope.class, logins.configScope(), null));
+        services.add(context.registerService(Logins.class, logins, null));
         services.add(context.registerService(
                 BrokerListener.class,
                 errors,
@@ -368,6 +385,7 @@ public final class HttpApi implements ConfigurationListener {
     private void watch() {
         try {
             traces.sweep();
+            logins.synchronize();
             // a node that is starting calls nobody out of bed
             if (!listeners.isEmpty() || ManagementFactory.getRuntimeMXBean().getUptime() > STARTING_MILLIS) {
                 alarms.look();
@@ -392,11 +410,15 @@ public final class HttpApi implements ConfigurationListener {
     @Override
     public void configurationEvent(ConfigurationEvent event) {
         if (HTTP_PID.equals(event.getPid())) {
-            try {
-                executor.execute(this::openOrClose);
-            } catch (RejectedExecutionException stopped) {
-                // it is closed for good
-            }
+            reopen();
+        }
+    }
+
+    private void reopen() {
+        try {
+            executor.execute(this::openOrClose);
+        } catch (RejectedExecutionException stopped) {
+            // it is closed for good
         }
     }
 
@@ -431,7 +453,7 @@ public final class HttpApi implements ConfigurationListener {
     /** Another host name than localhost is resolved on the executor, because an activation must not wait for DNS. The API is closed meanwhile. */
     private synchronized void openOrClose() {
         String host = host();
-        if (tokens.areRequired() || host.matches("localhost|127(\\.\\d+){3}")) {
+        if (gate.requiresAuthentication() || host.matches("localhost|127(\\.\\d+){3}")) {
             openOrClose(host, true);
         } else {
             close();
@@ -443,11 +465,11 @@ public final class HttpApi implements ConfigurationListener {
         if (closed || !host.equals(host())) {
             return;
         }
-        if (!isProtected && !tokens.areRequired()) {
+        if (!isProtected && !gate.requiresAuthentication()) {
             close();
             LOG.error(
                     "HTTP API not started: http_laddr is {}, which is not a loopback address, and"
-                            + " http_bearer_token is not set",
+                            + " http_bearer_token is not set, and there is no account",
                     host);
             return;
         }
@@ -532,7 +554,11 @@ public final class HttpApi implements ConfigurationListener {
     }
 
     private void open() {
-        serve(new ApiServlet(endpoints.all(), () -> settings, tokens, audit), ApiServlet.ROOT, ApiServlet.ROOT + "/*");
+        serve(new ApiServlet(endpoints.all(), () -> settings, gate, audit), ApiServlet.ROOT, ApiServlet.ROOT + "/*");
+        serve(
+                new LoginServlet(logins, () -> settings.loginDuration(), audit),
+                LoginServlet.PATH,
+                LoginServlet.PATH + "/*");
         serve(new OpenApiServlet(endpoints.all()), OpenApiServlet.PATH);
         // activates the dashboard
         servlets.add(context.registerService(
@@ -545,7 +571,7 @@ public final class HttpApi implements ConfigurationListener {
 
     private synchronized void openChecks() {
         if (checks == null && !servlets.isEmpty()) {
-            checks = new HealthChecks(context, configurations, health, tokens);
+            checks = new HealthChecks(context, configurations, health, gate);
         }
     }
 
@@ -590,6 +616,22 @@ public final class HttpApi implements ConfigurationListener {
 
     void unsetNetwork(PeerNetwork network) {
         queries.leave(network);
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void setIdentityProvider(IdentityProvider provider) {
+        identityProvider.set(provider);
+        if (!gate.requiresAuthentication()) {
+            LOG.warn(
+                    "Single sign-on has no effect yet: create an account or set http_bearer_token to require authentication");
+        }
+    }
+
+    void unsetIdentityProvider(IdentityProvider provider) {
+        identityProvider.compareAndSet(provider, null);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executor;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
+import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.RecentRows;
@@ -41,13 +43,15 @@ public record TokenEndpoints(
                 "GET",
                 "/tokens/own",
                 "get_own_token",
-                "Returns the caller's token name and scope, and the ID of this node",
+                "Returns the caller's name and scope, and the ID of this node",
                 List.of(),
                 request -> Endpoints.done(Json.of(
                         "name",
                         request.caller().name(),
                         "scope",
                         request.caller().scope().word(),
+                        "kind",
+                        request.caller().kind().name().toLowerCase(Locale.ROOT),
                         "node_id",
                         queries.self()))));
         all.add(new Endpoint(
@@ -99,6 +103,11 @@ public record TokenEndpoints(
         String name = body.required("name");
         if (!name.matches("[\\p{L}\\p{N} ._@-]{1,64}")) {
             throw ApiException.bad("field name must have 1 to 64 letters, digits, spaces or . _ @ -");
+        }
+        if (request.caller().kind() == Caller.Kind.ANONYMOUS) {
+            throw new ApiException(
+                    409,
+                    "create an account or set " + Tokens.MAIN + " first: the API does not require authentication yet");
         }
         Tokens.Issued issued = tokens.issue(name, Scope.of(body.required("scope")), millis(body.required("duration")));
         return spread(request, List.of(issued.token())).thenApply(nodes -> nodes.reply("token", issued.secret()));

@@ -31,10 +31,17 @@ public @interface ApiConfig {
     @AttributeDefinition(
             name = "Bearer token",
             description =
-                    "The token that callers send as `Authorization: Bearer <token>`. Without a token, the API is served on a loopback address only. A token set through the API is stored as a hash in the data directory and is not written to this file.",
+                    "The token that callers send as `Authorization: Bearer <token>`. Without a token or an account, the API is served on a loopback address only. A token set through the API is stored as a hash in the data directory and is not written to this file.",
             type = AttributeType.PASSWORD)
     @Takes
     String http__bearer__token() default "";
+
+    /** How long a login lasts. */
+    @AttributeDefinition(
+            name = "Login duration",
+            description = "How long an operator stays signed in. A change applies to new logins.")
+    @Takes(value = Takes.Form.DURATION, from = "1m", to = "31d")
+    String login__duration() default "12h";
 
     /** How many rows. */
     @AttributeDefinition(name = "Maximum rows", description = "The maximum number of rows in a response.")

@@ -5,33 +5,56 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.rmqtt.api.http.RequestOrigin;
 
-/** Who may ask: who has a token, or without one who is on this machine. */
+/** Authenticates requests by their token or login. While there is neither a token nor an account, it admits local requests only. */
 public final class ApiGate {
     private static final String BEARER = "Bearer ";
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
 
-    private ApiGate() {}
+    private final Tokens tokens;
+    private final BooleanSupplier hasAccounts;
+    private final Function<UnaryOperator<String>, Optional<Caller>> logins;
+
+    /** {@code logins} finds the person who is signed in, given the headers of a request. */
+    public ApiGate(
+            Tokens tokens, BooleanSupplier hasAccounts, Function<UnaryOperator<String>, Optional<Caller>> logins) {
+        this.tokens = tokens;
+        this.hasAccounts = hasAccounts;
+        this.logins = logins;
+    }
+
+    /** It does not depend on an identity provider, whose plug-in may stop. */
+    public boolean requiresAuthentication() {
+        return tokens.areRequired() || hasAccounts.getAsBoolean();
+    }
+
+    /** Throws an {@link ApiException} with status 403 for a change that a page of another origin has requested. */
+    public static void refuseCrossOrigin(HttpServletRequest request) {
+        if (!RequestOrigin.isSafe(request.getMethod()) && RequestOrigin.isForeign(request::getHeader)) {
+            throw new ApiException(403, "Cross-origin request refused: pages from other origins may not make changes");
+        }
+    }
 
     /**
      * Lets a request pass.
      *
      * @throws ApiException with status 401 or 403 if it may not
      */
-    public static Caller check(HttpServletRequest request, Tokens tokens) throws IOException {
-        if (!RequestOrigin.isSafe(request.getMethod()) && RequestOrigin.isForeign(request::getHeader)) {
-            throw new ApiException(403, "Cross-origin request refused: pages from other origins may not make changes");
-        }
-        if (tokens.areRequired()) {
-            return Optional.ofNullable(request.getHeader("Authorization"))
-                    .filter(header -> header.startsWith(BEARER))
-                    .flatMap(header ->
-                            tokens.caller(header.substring(BEARER.length()).strip()))
-                    .orElseThrow(
-                            () -> new ApiException(
-                                    401,
-                                    "authentication required: the header Authorization: Bearer <token> is missing, or the token is invalid or expired"));
+    public Caller check(HttpServletRequest request) throws IOException {
+        refuseCrossOrigin(request);
+        if (requiresAuthentication()) {
+            String header = request.getHeader("Authorization");
+            Optional<Caller> caller = header != null && header.startsWith(BEARER)
+                    ? tokens.caller(header.substring(BEARER.length()).strip())
+                    : logins.apply(request::getHeader);
+            return caller.orElseThrow(
+                    () -> new ApiException(
+                            401,
+                            "authentication required: the header Authorization: Bearer <token> is missing, or the token is invalid or expired"));
         }
         if (!InetAddress.getByName(request.getLocalAddr()).isLoopbackAddress()) {
             throw new ApiException(
@@ -45,6 +68,6 @@ public final class ApiGate {
                     "the Host header names " + Audit.printable(host)
                             + "; without http_bearer_token only localhost is allowed");
         }
-        return new Caller("", Scope.ADMINISTER);
+        return new Caller("", Scope.ADMINISTER, Caller.Kind.ANONYMOUS);
     }
 }

@@ -40,10 +40,10 @@ public final class ApiServlet extends HttpServlet {
     private final transient List<Endpoint> endpoints;
     private final transient Supplier<ApiSettings> settings;
     private final transient Audit audit;
-    private final transient Tokens tokens;
+    private final transient ApiGate gate;
 
-    public ApiServlet(List<Endpoint> endpoints, Supplier<ApiSettings> settings, Tokens tokens, Audit audit) {
-        this.tokens = tokens;
+    public ApiServlet(List<Endpoint> endpoints, Supplier<ApiSettings> settings, ApiGate gate, Audit audit) {
+        this.gate = gate;
         this.audit = audit;
         this.endpoints = endpoints.stream()
                 .sorted(Comparator.comparingInt(Endpoint::exactness).reversed())
@@ -60,7 +60,7 @@ public final class ApiServlet extends HttpServlet {
         Scope needed = Scope.READ;
         try {
             if (!PROBES.contains(request.getRequestURI())) {
-                caller = ApiGate.check(request, tokens);
+                caller = gate.check(request);
             }
             Endpoint endpoint = find(request);
             needed = Contract.of(endpoint).scope();
@@ -71,7 +71,7 @@ public final class ApiServlet extends HttpServlet {
             asked = new Request(
                     endpoint.match(segments(request)),
                     query(endpoint, request),
-                    acceptsJar ? null : body(request, now),
+                    acceptsJar ? null : body(request, now.maxBodyBytes()),
                     acceptsJar ? jar(request) : null,
                     new JsonObject(),
                     accepted(request),
@@ -232,13 +232,13 @@ public final class ApiServlet extends HttpServlet {
     }
 
     /** A body must say that it is JSON: a page of another site cannot send that without being asked first. */
-    private static JsonObject body(HttpServletRequest request, ApiSettings now) throws IOException {
-        byte[] bytes = request.getInputStream().readNBytes(now.maxBodyBytes() + 1);
+    public static JsonObject body(HttpServletRequest request, int maxBytes) throws IOException {
+        byte[] bytes = request.getInputStream().readNBytes(maxBytes + 1);
         if (bytes.length == 0) {
             return null;
         }
-        if (bytes.length > now.maxBodyBytes()) {
-            throw new ApiException(413, "the body is larger than " + now.maxBodyBytes() + " bytes");
+        if (bytes.length > maxBytes) {
+            throw new ApiException(413, "the body is larger than " + maxBytes + " bytes");
         }
         if (!String.valueOf(request.getContentType()).startsWith("application/json")) {
             throw new ApiException(415, "the header Content-Type must be application/json");

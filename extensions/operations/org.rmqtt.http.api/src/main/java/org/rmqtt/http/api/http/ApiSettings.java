@@ -11,6 +11,7 @@ import org.rmqtt.api.config.Settings;
  * The checked settings.
  *
  * @param token what a caller must show, or an empty string for nothing
+ * @param loginDuration how long a login lasts
  * @param maxRows the most rows of an answer
  * @param maxBodyBytes the largest body of a request
  * @param requestLog whether each request is a line in the log
@@ -20,6 +21,7 @@ import org.rmqtt.api.config.Settings;
  */
 public record ApiSettings(
         String token,
+        Duration loginDuration,
         int maxRows,
         int maxBodyBytes,
         boolean requestLog,
@@ -39,6 +41,7 @@ public record ApiSettings(
         long expirySeconds = parseDuration(config.message__expiry__interval()).toSeconds();
         return new ApiSettings(
                 config.http__bearer__token(),
+                parseDuration(config.login__duration()),
                 config.max__row__limit(),
                 (int) ConfigValues.parseSize(config.max__body__size()),
                 config.http__request__log(),

@@ -15,9 +15,10 @@ final class ApiStartCheck implements SettingsCheck {
                 || !settings.text("http_bearer_token").isEmpty()) {
             return List.of();
         }
-        return List.of(new Finding(
-                "",
-                Finding.Kind.WARNING,
-                "a non-loopback address requires http_bearer_token; the API is disabled until it is set"));
+        return List.of(
+                new Finding(
+                        "",
+                        Finding.Kind.WARNING,
+                        "a non-loopback address requires http_bearer_token; the API is disabled until it is set, unless the node has an account"));
     }
 }

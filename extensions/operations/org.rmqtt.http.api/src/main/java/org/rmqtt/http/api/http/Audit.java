@@ -66,14 +66,15 @@ public final class Audit implements AuditLog {
             }
             return;
         }
+        refused(line(request) + ": " + status);
+    }
+
+    /** Logs a rejected request, at most once a second. */
+    public void refused(String line) {
         long now = System.nanoTime();
         long next = nextRefusal.get();
         if (now - next >= 0 && nextRefusal.compareAndSet(next, now + REFUSALS_EVERY_NANOS)) {
-            LOG.warn(
-                    "{}: {}; {} more requests were rejected since the previous warning",
-                    line(request),
-                    status,
-                    untold.getAndSet(0));
+            LOG.warn("{}; {} more requests were rejected since the previous warning", line, untold.getAndSet(0));
         } else {
             untold.incrementAndGet();
         }
@@ -113,7 +114,7 @@ public final class Audit implements AuditLog {
         return request.getMethod() + " " + printable(request.getRequestURI() + (query == null ? "" : "?" + query));
     }
 
-    static String printable(String text) {
+    public static String printable(String text) {
         return cut(text.replaceAll("\\p{Cntrl}", "?"));
     }
 

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A JSON object that somebody has sent. What it holds is checked when it is read.
@@ -58,6 +59,16 @@ public record Body(String prefix, JsonObject json) {
             throw ApiException.bad("field " + prefix + field + " contains the null character U+0000");
         }
         return text;
+    }
+
+    /** A string that an error must not quote. */
+    public Optional<String> secret(String field) {
+        JsonElement value = get(field);
+        if (value != null
+                && !(value.isJsonPrimitive() && value.getAsJsonPrimitive().isString())) {
+            throw ApiException.bad("field " + prefix + field + " must be a string");
+        }
+        return Optional.ofNullable(word(field, null));
     }
 
     public String required(String field) {

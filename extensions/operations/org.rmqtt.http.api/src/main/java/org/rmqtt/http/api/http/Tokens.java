@@ -81,7 +81,7 @@ public final class Tokens {
         configure(main);
     }
 
-    static String hash(String secret) {
+    public static String hash(String secret) {
         try {
             return HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
@@ -122,7 +122,7 @@ public final class Tokens {
 
     Optional<Caller> caller(String secret) {
         String hash = hash(secret);
-        if (isSame(hash, main())) {
+        if (areRequired() && isSame(hash, main())) {
             return Optional.of(new Caller(MAIN, Scope.ADMINISTER));
         }
         return named().filter(token -> isSame(hash, token.hash) && (token.ends == 0 || clock.getAsLong() < token.ends))
@@ -146,9 +146,6 @@ public final class Tokens {
 
     /** Makes one that lasts so long, or for ever with 0. It is valid once it is {@linkplain #merge merged}. */
     public synchronized Issued issue(String name, Scope scope, long millis) {
-        if (!areRequired()) {
-            throw new ApiException(409, "set " + MAIN + " first: without it the API does not require authentication");
-        }
         if (name.equals(MAIN) || named().anyMatch(token -> token.name.equals(name))) {
             throw new ApiException(409, "a token named " + name + " already exists");
         }

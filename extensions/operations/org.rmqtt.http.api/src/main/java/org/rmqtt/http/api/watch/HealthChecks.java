@@ -24,7 +24,6 @@ import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiGate;
 import org.rmqtt.http.api.http.ApiServlet;
 import org.rmqtt.http.api.http.Failures;
-import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.Health;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +47,7 @@ public final class HealthChecks implements AutoCloseable {
     private final List<ServiceRegistration<?>> services = new ArrayList<>();
 
     /** Opens them. */
-    public HealthChecks(BundleContext context, ConfigurationAdmin configurations, Health health, Tokens tokens) {
+    public HealthChecks(BundleContext context, ConfigurationAdmin configurations, Health health, ApiGate gate) {
         this.context = context;
         this.configurations = configurations;
         for (String subject : Health.subjects()) {
@@ -61,7 +60,7 @@ public final class HealthChecks implements AutoCloseable {
         Dictionary<String, Object> properties = new Hashtable<>();
         properties.put("osgi.http.whiteboard.context.name", CONTEXT);
         properties.put("osgi.http.whiteboard.context.path", "/");
-        services.add(context.registerService(ServletContextHelper.class, new Door(tokens), properties));
+        services.add(context.registerService(ServletContextHelper.class, new Door(gate), properties));
         try {
             configuration().update(servlet());
             core().start(Bundle.START_TRANSIENT);
@@ -126,16 +125,16 @@ public final class HealthChecks implements AutoCloseable {
 
     /** Lets in whom the API lets in. */
     private static final class Door extends ServletContextHelper {
-        private final Tokens tokens;
+        private final ApiGate gate;
 
-        Door(Tokens tokens) {
-            this.tokens = tokens;
+        Door(ApiGate gate) {
+            this.gate = gate;
         }
 
         @Override
         public boolean handleSecurity(HttpServletRequest request, HttpServletResponse response) throws IOException {
             try {
-                ApiGate.check(request, tokens);
+                gate.check(request);
                 return true;
             } catch (ApiException e) {
                 ApiServlet.write(ApiServlet.error(e.status(), e.getMessage()), response);

@@ -1,0 +1,71 @@
+// Signing in and out. A login is a cookie that scripts cannot read.
+import { caller, send, token } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { ask, button, field, form } from "/dashboard/forms.js";
+import { link } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const RETURN_TO = "rmqtt.return";
+
+export const newPassword = (name, text) => field(name, text, { type: "password", autocomplete: "new-password", minlength: 8, required: true });
+const currentPassword = () => field("password", "Password", { type: "password", autocomplete: "current-password", required: true });
+
+export async function signIn(credentials) {
+  await send("POST", "/login", credentials);
+  token.set("");
+}
+
+export async function signOut() {
+  if (!token.get()) await send("DELETE", "/login");
+  token.set("");
+}
+
+async function singleSignOn() {
+  const { url } = await send("POST", "/login/sso");
+  token.set("");
+  sessionStorage.setItem(RETURN_TO, location.hash);
+  // providers refuse to be shown in a frame
+  top.location.href = url;
+}
+
+// Returns to the page at which a single sign-on began.
+export function restorePage() {
+  const page = sessionStorage.getItem(RETURN_TO);
+  sessionStorage.removeItem(RETURN_TO);
+  if (page && !location.hash) history.replaceState(null, "", page);
+}
+
+// The ways to sign in that this node offers. `identify` asks who the caller is now.
+export async function signInPage(identify) {
+  // During a rolling update, the node that answers may not have this route.
+  const { accounts, sso } = await send("GET", "/login").catch(() => ({}));
+  const confirm = (problem) =>
+    identify().catch((error) => {
+      throw error.status === 401 ? new Error(problem) : error;
+    });
+  const withAccount = (entered) => signIn({ ...entered, name: entered.name.trim() }).then(() => confirm(t("The browser has not accepted the login cookie.")));
+  const withToken = (entered) => {
+    token.set(entered.token.trim());
+    return confirm(t("This token is invalid or has expired."));
+  };
+  const name = field("name", "Name", { autocomplete: "username", autocapitalize: "none", required: true });
+  const card = (key, content) => el("section", { class: "card sign-in", "data-key": key }, content);
+  return [
+    Boolean(sso) && card("sso", form("Sign in with single sign-on", [], singleSignOn)),
+    Boolean(accounts) && card("account", form("Sign in", [name, currentPassword()], withAccount)),
+    card("token", form("Sign in", field("token", "HTTP API token", { type: "password", autocomplete: "off" }), withToken)),
+  ];
+}
+
+function changePassword() {
+  const fields = [currentPassword(), newPassword("new_password", "New password")];
+  ask(t("Change the password of {0}?", caller.name), "Save", (entered) => signIn({ name: caller.name, ...entered }), fields);
+}
+
+// The part of the menu that shows who is signed in.
+export function identity(leave) {
+  if (caller.kind === "anonymous") return el("div", { class: "part" }, link(t("Create the first account"), "accounts", {}, { class: "button" }));
+  if (!caller.name) return null;
+  const who = el("p", { class: "who" }, el("b", {}, caller.name), el("br"), el("span", { class: "soft" }, caller.scope));
+  return el("div", { class: "part" }, who, button("Sign out", leave), caller.kind === "account" && button("Change password", changePassword));
+}

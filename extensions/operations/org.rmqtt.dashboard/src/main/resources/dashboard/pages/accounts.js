@@ -1,0 +1,64 @@
+// The operators' local accounts, and who is signed in.
+import { call, caller, get, withQuery } from "/dashboard/api.js";
+import { time } from "/dashboard/format.js";
+import { ask, button, choice, field, form, risky, tell } from "/dashboard/forms.js";
+import { newPassword, signIn } from "/dashboard/login.js";
+import { SCOPES } from "/dashboard/pages/tokens.js";
+import { actions, heading, keyed, missing, note, table } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const nameField = () => field("name", "Name", { required: true, autocomplete: "off", autocapitalize: "none" });
+
+async function change(method, path, body) {
+  const { errors } = await call(method, path, body);
+  if (errors.length) tell(t("Unreachable nodes apply this change when it reaches them."), missing(errors));
+}
+
+async function createFirst(entered, pressed) {
+  await call("POST", "/accounts", { ...entered, scope: "administer" });
+  pressed.form.reset();
+  // from here on a request without a login is refused
+  caller.scope = null;
+  await signIn(entered);
+}
+
+function accountRow({ name, scope, changed }) {
+  const save = async (entered) => {
+    await change("POST", "/accounts", { name, ...entered });
+    if (name === caller.name) caller.scope = null;
+  };
+  const buttons = actions(
+    button("Edit", () => ask(t("Edit {0}", name), "Save", save, choice("scope", "Scope", SCOPES, scope))),
+    button("Change password", () => ask(t("Change the password of {0}?", name), "Save", save, newPassword("password", "New password"))),
+    risky("Remove", t("Remove the account {0}? Its logins end on all nodes.", name), () => change("DELETE", withQuery("/accounts", { name }))),
+  );
+  return [name, scope, time(changed), buttons];
+}
+
+function loginRow({ name, scope, since, until }) {
+  const end = risky("End logins", t("Sign {0} out of all browsers?", name), () => change("DELETE", withQuery("/logins", { name })));
+  return keyed(name + since, [name, scope, time(since), time(until), end]);
+}
+
+export async function accounts() {
+  if (caller.kind === "anonymous") {
+    return [
+      heading("Create the first account"),
+      note("It has full access. From then on, the dashboard and the HTTP API require a login or a token."),
+      form("Create", [nameField(), newPassword("password", "Password")], createFirst),
+    ];
+  }
+  const [all, logins] = await Promise.all([get("/accounts"), get("/logins")]);
+  const create = async (entered, pressed) => {
+    if (all.some((each) => each.name === entered.name)) throw new Error(t("The account {0} already exists.", entered.name));
+    await change("POST", "/accounts", entered);
+    pressed.form.reset();
+  };
+  return [
+    table(["Name", "Scope", "Since", ""], all.map(accountRow)),
+    heading("Create an account for all nodes"),
+    form("Create", [nameField(), choice("scope", "Scope", SCOPES), newPassword("password", "Password")], create),
+    heading("Signed in"),
+    table(["Name", "Scope", "Since", "Until", ""], logins.map(loginRow)),
+  ];
+}

@@ -1,0 +1,175 @@
+package org.rmqtt.http.api.login;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.login.IdentityProvider;
+import org.rmqtt.api.login.LoginException;
+import org.rmqtt.api.login.Logins;
+import org.rmqtt.api.login.Operator;
+import org.rmqtt.api.operation.AuditLog;
+import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.Caller;
+import org.rmqtt.http.api.http.Scope;
+import org.rmqtt.http.api.http.Tokens;
+import org.rmqtt.http.api.node.NodeQueries;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates, resolves and ends logins. Thread-safe; creating and ending wait for the other nodes. */
+public final class LoginService implements Logins {
+    private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
+    private static final String CREDENTIAL = "login";
+
+    private final Accounts accounts;
+    private final LoginStore logins;
+    private final Replication replication;
+    private final Passwords passwords;
+    private final Supplier<Optional<IdentityProvider>> provider;
+
+    /**
+     * Reads the accounts and logins of a data directory.
+     *
+     * @param onAccountChange must not block
+     */
+    public LoginService(
+            Path data,
+            NodeQueries queries,
+            Supplier<Optional<IdentityProvider>> provider,
+            Executor executor,
+            Runnable onAccountChange) {
+        this.provider = provider;
+        accounts = new Accounts(data.resolve("http-api-accounts"), System::currentTimeMillis, onAccountChange);
+        logins = new LoginStore(data.resolve("http-api-logins"), System::currentTimeMillis);
+        replication = new Replication(queries, accounts, logins, executor);
+        passwords = new Passwords(accounts, System::nanoTime);
+    }
+
+    /** The accounts as a part of the cluster configuration. */
+    public ConfigScope configScope() {
+        return accounts;
+    }
+
+    public boolean hasAccounts() {
+        return !accounts.existing().isEmpty();
+    }
+
+    /** Fetches the changes that this node has missed; to be called periodically. */
+    public void synchronize() {
+        replication.pull();
+    }
+
+    /** The person whose login cookie a request carries. */
+    public Optional<Caller> caller(UnaryOperator<String> headers) {
+        return find(headers).flatMap(this::resolve);
+    }
+
+    private Optional<Login> find(UnaryOperator<String> headers) {
+        return Cookies.LOGIN.read(headers).map(Tokens::hash).flatMap(logins::find);
+    }
+
+    /** Empty if the login has ended, its password has changed, or its account or provider is gone. */
+    Optional<Caller> resolve(Login login) {
+        if (logins.find(login.id()).isEmpty()) {
+            return Optional.empty();
+        }
+        if (login.provider().isEmpty()) {
+            return accounts.find(login.name())
+                    .filter(account -> account.derive(CREDENTIAL).equals(login.credential()))
+                    .map(account -> new Caller(account.name(), account.scope(), Caller.Kind.ACCOUNT));
+        }
+        return provider()
+                .filter(running -> running.name().equals(login.provider()))
+                .map(running -> new Caller(login.name(), login.scope(), Caller.Kind.SSO));
+    }
+
+    /** Returns the value of the new login's cookie. */
+    String signIn(Account account, Duration lifetime, String address) {
+        return signIn(account.name(), "", account.derive(CREDENTIAL), account.scope(), lifetime, address);
+    }
+
+    /** The same for the user of an identity provider. No account or token can have a name with parentheses. */
+    String signIn(Operator operator, String providerName, Duration lifetime, String address) {
+        String name = operator.name() + " (" + providerName + ")";
+        return signIn(name, providerName, "", Scope.of(operator.scope()), lifetime, address);
+    }
+
+    private String signIn(
+            String name, String providerName, String credential, Scope scope, Duration lifetime, String address) {
+        String secret = Secrets.generate();
+        long now = System.currentTimeMillis();
+        push(new Login(
+                Tokens.hash(secret), name, providerName, credential, scope, now, now + lifetime.toMillis(), false));
+        AUDIT.info("Signed in: {} from {}, with scope {}", name, address, scope.word());
+        return secret;
+    }
+
+    @Override
+    public void signOut(String address, UnaryOperator<String> headers) {
+        find(headers).ifPresent(login -> {
+            push(login.end());
+            AUDIT.info("Signed out: {} from {}", login.name(), address);
+        });
+    }
+
+    /** The browser's next request may go to any node. A node that does not answer in time pulls the change later. */
+    private void push(Login login) {
+        replication.push(List.of(), List.of(login)).toCompletableFuture().join();
+    }
+
+    @Override
+    public Optional<Operator> identify(UnaryOperator<String> headers) {
+        return caller(headers)
+                .map(caller -> new Operator(caller.name(), caller.scope().word()));
+    }
+
+    @Override
+    public Operator verify(String name, String password, String address, UnaryOperator<String> headers)
+            throws LoginException {
+        try {
+            return new Operator(
+                    name, account(name, password, address, headers).scope().word());
+        } catch (ApiException e) {
+            throw new LoginException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    Account account(String name, String password, String address, UnaryOperator<String> headers) {
+        return passwords.verify(
+                name, password, address, Cookies.DEVICE.read(headers).orElse(""));
+    }
+
+    /** Ends all logins of the account. It bypasses the configuration history, which a read-only user must not be able to fill. */
+    Account changePassword(Account account, String password, String address) {
+        String hash = Passwords.hash(password);
+        Account changed = accounts.next(account.name(), account.scope(), hash);
+        // hashing takes a while, and a removal in that time must not be undone
+        if (!accounts.find(account.name()).equals(Optional.of(account))) {
+            throw new ApiException(409, "the account was changed in the meantime");
+        }
+        replication.push(List.of(changed), List.of()).toCompletableFuture().join();
+        AUDIT.info("Password changed: {} from {}", account.name(), address);
+        return changed;
+    }
+
+    Optional<IdentityProvider> provider() {
+        return provider.get();
+    }
+
+    Accounts accounts() {
+        return accounts;
+    }
+
+    List<Login> logins() {
+        return logins.all();
+    }
+
+    Replication replication() {
+        return replication;
+    }
+}

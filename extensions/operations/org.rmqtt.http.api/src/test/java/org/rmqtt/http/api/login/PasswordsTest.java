@@ -1,0 +1,82 @@
+package org.rmqtt.http.api.login;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.Scope;
+
+class PasswordsTest {
+    private static final String RIGHT = "é".repeat(36);
+    private static final String HASH = Passwords.hash(RIGHT);
+    /** It is refused without hashing, and bcrypt alone would accept it. */
+    private static final String WRONG = RIGHT + "x";
+
+    private static final Account ADA = new Account("ada", Scope.READ, HASH, 1);
+
+    private long nanos;
+    private Accounts accounts;
+    private Passwords passwords;
+
+    @BeforeEach
+    void createAccounts(@TempDir Path directory) {
+        accounts = new Accounts(directory.resolve("accounts"), () -> 1, () -> {});
+        accounts.merge(List.of(ADA, new Account("ops", Scope.READ, HASH, 1)));
+        passwords = new Passwords(accounts, () -> nanos);
+    }
+
+    private int status(String name, String password, String address, String device) {
+        try {
+            passwords.verify(name, password, address, device);
+            return 200;
+        } catch (ApiException e) {
+            return e.status();
+        }
+    }
+
+    @Test
+    void aStrangerIsStoppedAndLocksNobodyOut() {
+        for (int i = 0; i < Passwords.ATTEMPTS_PER_NAME; i++) {
+            assertThat(status("ada", WRONG, "[2001:db8:0:1:0:0:0:" + i + "]", "guess" + i))
+                    .isEqualTo(401);
+        }
+        String shared = "[2001:db8:0:1:a:b:c:d]";
+
+        assertThat(status("ada", RIGHT, shared, "")).isEqualTo(429);
+        assertThat(status("ops", RIGHT, shared, "")).isEqualTo(200);
+        assertThat(status("ada", RIGHT, "[2001:db8:0:2:0:0:0:1]", "")).isEqualTo(200);
+        assertThat(status("ada", RIGHT, shared, Passwords.device(ADA))).isEqualTo(200);
+        nanos += Duration.ofSeconds(30).toNanos();
+        assertThat(status("ada", RIGHT, shared, "")).isEqualTo(200);
+    }
+
+    @Test
+    void oneAddressCannotTryManyNamesAndAKnownBrowserIsLimitedToo() {
+        for (int i = 0; i < Passwords.ATTEMPTS_PER_ADDRESS; i++) {
+            assertThat(status("name" + i, WRONG, "192.0.2.1", "")).isEqualTo(401);
+        }
+        assertThat(status("ada", RIGHT, "192.0.2.1", "")).isEqualTo(429);
+
+        for (int i = 0; i < Passwords.ATTEMPTS_PER_NAME; i++) {
+            assertThat(status("ada", WRONG, "192.0.2.1", Passwords.device(ADA))).isEqualTo(401);
+        }
+        assertThat(status("ada", RIGHT, "192.0.2.2", Passwords.device(ADA))).isEqualTo(429);
+    }
+
+    @Test
+    void successesAreNotLimitedAndEndWithThePassword() {
+        for (int i = 0; i < 2 * Passwords.ATTEMPTS_PER_ADDRESS; i++) {
+            assertThat(status("ada", RIGHT, "192.0.2.1", "")).isEqualTo(200);
+        }
+
+        accounts.merge(List.of(accounts.next("ada", Scope.READ, Passwords.hash("another one"))));
+
+        assertThat(status("ada", RIGHT, "192.0.2.1", "")).isEqualTo(401);
+        assertThat(status("unknown", RIGHT, "192.0.2.1", "")).isEqualTo(401);
+    }
+}
