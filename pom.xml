@@ -38,6 +38,7 @@
     <module>extensions/auth/org.rmqtt.auth.http</module>
     <module>extensions/auth/org.rmqtt.auth.jwt</module>
     <module>extensions/auth/org.rmqtt.auth.ldap</module>
+    <module>extensions/auth/org.rmqtt.oidc</module>
     <module>extensions/auth/org.rmqtt.auth.sql</module>
     <module>extensions/auth/org.rmqtt.ban</module>
     <module>extensions/auth/org.rmqtt.flapping</module>

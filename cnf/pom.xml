@@ -109,6 +109,7 @@
     <acme4j.version>4.0.0</acme4j.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <nimbus.oidc.version>11.39</nimbus.oidc.version>
     <kafka.version>4.4.0</kafka.version>
     <jnats.version>2.26.4</jnats.version>
     <tahu.version>1.0.7</tahu.version>

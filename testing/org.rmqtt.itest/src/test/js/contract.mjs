@@ -17,6 +17,7 @@ const bodies = {
   set_acl: { rules: ["['allow', 'all']"] },
   check_acl: { clientid: "typed", action: "publish", topic: "a" },
   add_ban: { kind: "clientid", value: "eve", duration: "1h" },
+  set_account: { name: "far", scope: "read", password: "long enough" },
   create_token: { name: "far", scope: "read", duration: "forever" },
   set_plugin_config: { publish_interval: "1m" },
   set_cluster_plugin_config: { publish_interval: "1m" },
@@ -29,7 +30,7 @@ const bodies = {
   start_rebalancing: { node_id: 1 },
   give_up_nodes: { nodes: [2] },
 };
-const refused = /kick_client|set_leader|cluster_node|give_up|roll_back|delete_queue|delete_bridge|delete_listener|_jar$/;
+const refused = /kick_client|end_logins|set_leader|cluster_node|give_up|roll_back|delete_queue|delete_bridge|delete_listener|_jar$/;
 const faults = [];
 
 function check(name, schema, value) {

@@ -118,6 +118,7 @@ final class Activations {
                 call("session.storage.Place", "of", config(), "1", directory);
                 redis();
             }
+            case "oidc" -> call("oidc.OidcSettings", "of", properties, files);
             case "opentelemetry" -> call("opentelemetry.OtlpSettings", "of", properties);
             case "acme" -> call("acme.AcmeSettings", "of", properties);
             case "queue" -> queues();

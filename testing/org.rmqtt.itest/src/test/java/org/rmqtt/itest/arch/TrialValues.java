@@ -35,6 +35,10 @@ final class TrialValues {
             Map.entry("rmqtt-cluster-broadcast", List.of(NODES)),
             Map.entry("rmqtt-cluster-raft", List.of(NODES + "raft_peer_addrs = ['1@127.0.0.1:3']\n")),
             Map.entry("rmqtt-message-storage", REDIS),
+            Map.entry(
+                    "rmqtt-oidc",
+                    List.of(
+                            "issuer = 'https://127.0.0.1:1'\nclient_id = 'a'\nclient_secret = 'b'\ngroups.read = ['c']\n")),
             Map.entry("rmqtt-session-storage", REDIS),
             Map.entry(
                     "rmqtt-queue",

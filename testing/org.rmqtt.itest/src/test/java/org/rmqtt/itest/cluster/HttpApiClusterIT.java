@@ -30,6 +30,8 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
+import org.rmqtt.itest.login.SmallProvider;
+import org.rmqtt.itest.login.Visitor;
 import org.rmqtt.test.support.Await;
 
 /** The HTTP API of three nodes: what it says of all of them, and what is left when one stands still. */
@@ -363,7 +365,7 @@ class HttpApiClusterIT {
 
     /** Runs last, because the API requires a token afterwards. */
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void tokensHaveScopesAndReachANodeThatWasAway() throws Exception {
 
         for (int node = 1; node <= 3; node++) {
@@ -412,6 +414,45 @@ class HttpApiClusterIT {
         }
         main.await("/audit", answer -> answer.text().contains("\"node_id\":3,\"token\":\"operate\""));
         assertThat(main.get("/audit").text() + nodes.node(1).output()).doesNotContain(read, operate, "set-by-api");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void loginsWorkOnAllNodesAndEndOnANodeThatWasOffline() throws Exception {
+        String first = Visitor.url(nodes.node(1));
+        String second = Visitor.url(nodes.node(2));
+        String third = Visitor.url(nodes.node(3));
+        String password = "confidential";
+        as(nodes.node(1), "set-by-api")
+                .post("/accounts", "{\"name\":\"root\",\"scope\":\"administer\",\"password\":\"confidential\"}");
+        Visitor root = new Visitor().signIn(second, "root", password);
+        root.call("POST", third + "/api/v1/accounts", Map.of("name", "ada", "scope", "read", "password", password));
+        Visitor colleague = new Visitor();
+        try (SmallProvider provider = new SmallProvider()) {
+            root.call("PUT", first + "/api/v1/plugins/all/rmqtt-oidc/config", provider.settings());
+            root.call("PUT", first + "/api/v1/plugins/all/rmqtt-oidc/load", Map.of());
+            List.of(first, second, third).forEach(Visitor::awaitSingleSignOn);
+            colleague.get(second + colleague.authorize(first, provider));
+        }
+        assertThat(colleague.identity(third)).isEqualTo("colleague (oidc): read");
+        Visitor ada = new Visitor().signIn(first, "ada", password);
+        Visitor leaving = new Visitor().signIn(first, "root", password);
+        assertThat(leaving.identity(third)).isEqualTo("root: administer");
+
+        nodes.kill(3);
+        leaving.copy().call("DELETE", second + "/login", Map.of());
+        root.call("DELETE", second + "/api/v1/accounts?name=ada", Map.of());
+        assertThat(List.of(leaving.identity(first), ada.identity(first))).containsOnly("401");
+        nodes.launch(3);
+        nodes.awaitUp(3);
+
+        Await.until("the logout reaches node 3", () -> leaving.identity(third).equals("401"));
+        Await.until("the removal reaches node 3", () -> ada.identity(third).equals("401"));
+        assertThat(root.identity(third)).isEqualTo("root: administer");
+        String history = root.call("GET", first + "/api/v1/config/history", Map.of());
+        assertThat(history)
+                .contains("\"author\":\"root\"", "accounts/ada", "removed")
+                .doesNotContain(password, "$2y$", "colleague");
     }
 
     private static Api as(BrokerProcess broker, String token) {

@@ -47,6 +47,7 @@ class GuidesIT {
                     "expressions",
                     "monitoring",
                     "web-hook",
+                    "remote-dashboard",
                     "deployment",
                     "cluster-setup",
                     "cluster-grow",

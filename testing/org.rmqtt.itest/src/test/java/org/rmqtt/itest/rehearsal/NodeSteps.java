@@ -116,7 +116,7 @@ final class NodeSteps {
         }
         for (Node node : site.nodes) {
             node.exec(
-                    "rmqttd store backup backup/sessions; for name in config secrets bans http-api-tokens; do [ ! -e data/$name ] || cp -a data/$name backup; done");
+                    "rmqttd store backup backup/sessions; for name in config secrets bans http-api-tokens http-api-accounts; do [ ! -e data/$name ] || cp -a data/$name backup; done");
         }
         signalAll(site, "KILL");
         for (Node node : site.nodes) {

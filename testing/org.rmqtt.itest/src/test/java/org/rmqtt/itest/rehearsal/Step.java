@@ -25,6 +25,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("roll-back", 3, Deployment::isCluster, false, SettingSteps::rollBack),
             new Step("sighup", 4, any -> true, false, SettingSteps::reload),
             new Step("toggle-user", 5, any -> true, false, SettingSteps::toggleUser),
+            new Step("sign-in", 1, any -> true, true, LoginStep::run),
             new Step("toggle-plugin", 3, any -> true, false, SettingSteps::togglePlugin),
             new Step("toggle-bridge", 4, any -> true, false, SettingSteps::toggleBridge),
             new Step("browse", 0, any -> true, false, DashboardSteps::browse),

@@ -70,6 +70,9 @@ final class CredentialPlaces {
         files.put("rmqtt-message-storage", redis + "storage.type = 'redis'\n");
         files.put(API, "http_bearer_token = '#{}'\n");
         files.put(
+                "rmqtt-oidc",
+                "issuer = 'https://127.0.0.1:1'\nclient_id = 'a'\nclient_secret = '#{}'\ngroups.read = ['c']\n");
+        files.put(
                 "rmqtt-opentelemetry",
                 """
                 endpoint = 'http://@{collector}/v1'

@@ -62,6 +62,11 @@ record SwapPlan(String bundle, String toml, String change) {
         add(plans, "rmqtt-cluster-raft", raft, "raft.snapshot_entries = %d000");
         add(plans, "rmqtt-http-api", "", "max_row_limit = %d");
         add(plans, "rmqtt-message-storage", "", "storage.ram.cache_max_count = %d");
+        add(
+                plans,
+                "rmqtt-oidc",
+                "issuer = '" + http + "'\nclient_id = 'a'\nclient_secret = 'b'\ngroups.read = ['c']",
+                "timeout = '%dms'");
         add(plans, "rmqtt-opentelemetry", "endpoint = '" + http + "'\ninterval = '1s'", "timeout = '%dms'");
         add(
                 plans,
