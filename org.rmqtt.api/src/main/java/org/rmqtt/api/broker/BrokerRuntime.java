@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
@@ -52,6 +53,18 @@ public interface BrokerRuntime {
      * @throws IllegalStateException if a feed of that name is open on this node
      */
     Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader);
+
+    /** As {@link #feed}, for a feed whose filters can change. Those of the settings are ignored. */
+    DynamicFeed dynamicFeed(FeedSettings settings, Consumer<Feed.Batch> reader);
+
+    /** Reports all subscriptions, and then their changes, until the result is closed. */
+    RouteListener.Registration watchRoutes(RouteListener listener);
+
+    /**
+     * Sends a message to one client, on whatever node, without a subscription. No other client and no interceptor sees it. The client
+     * id and the topic are mounted. Calls of one thread stay in order.
+     */
+    void send(String clientId, Message message);
 
     /**
      * The feeds whose names begin so, and which no node has open, take no more messages. What they have waits for a reader

@@ -21,6 +21,7 @@ import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.MessagePage;
 import org.rmqtt.api.broker.PluginMonitor;
+import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceView;
@@ -28,6 +29,7 @@ import org.rmqtt.api.broker.StreamView;
 import org.rmqtt.api.broker.TenantView;
 import org.rmqtt.api.broker.UpdateView;
 import org.rmqtt.api.broker.ZoneReport;
+import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
@@ -60,6 +62,7 @@ import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.retain.RetainedScan;
 import org.rmqtt.core.retain.RetainedSlot;
+import org.rmqtt.core.routing.RouteStream;
 import org.rmqtt.core.session.BrokerMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.QueueBrowser;
@@ -158,11 +161,30 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        return broker.feeds().feed(settings, guarded(settings, reader));
+    }
+
+    @Override
+    public DynamicFeed dynamicFeed(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        return broker.feeds().dynamicFeed(settings, guarded(settings, reader));
+    }
+
+    private Consumer<Feed.Batch> guarded(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        return new GuardedReader<>(broker.hooks().monitor().guard("the reader of feed " + settings.name(), reader));
+    }
+
+    @Override
+    public RouteListener.Registration watchRoutes(RouteListener listener) {
         return broker.feeds()
-                .feed(
-                        settings,
-                        new GuardedReader<>(
-                                broker.hooks().monitor().guard("the reader of feed " + settings.name(), reader)));
+                .watchRoutes(new RouteStream(broker.hooks().monitor().guard("RouteListener", listener)));
+    }
+
+    @Override
+    public void send(String clientId, Message message) {
+        Message addressed = MessageTime.fromMachine(message, broker.env())
+                .withTopic(DirectTopics.of(clientId, message.topic()))
+                .withNumber(0);
+        broker.systemLoop().execute(() -> broker.route(addressed));
     }
 
     @Override

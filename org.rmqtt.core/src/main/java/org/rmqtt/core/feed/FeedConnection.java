@@ -14,12 +14,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.QoS;
@@ -62,6 +64,7 @@ class FeedConnection extends InnerConnection {
     private long bytes;
     private boolean isFlowing;
     private boolean isAsking;
+    private volatile boolean isChanging;
     private volatile boolean isSubscribed;
     private volatile Feed.Queue queue;
     private volatile Message newest;
@@ -191,6 +194,30 @@ class FeedConnection extends InnerConnection {
         }
     }
 
+    /** Subscribes to further filters, with the retained messages of those that the present ones do not cover. */
+    void addFilters(List<String> added, FilterSet present) {
+        change(() -> subscribe(
+                new LinkedHashSet<>(added),
+                added.stream().filter(filter -> !present.covers(filter)).collect(Collectors.toSet())));
+    }
+
+    void removeFilters(List<String> removed) {
+        change(() -> ask(new Unsubscribe(1, removed, PropertySet.NONE)));
+    }
+
+    private void change(Runnable request) {
+        isChanging = true;
+        onLoop(() -> {
+            request.run();
+            isChanging = isAsking;
+        });
+    }
+
+    /** Whether {@link #addFilters} or {@link #removeFilters} is in flight. */
+    boolean isChanging() {
+        return isChanging;
+    }
+
     private void ask(MqttPacket packet) {
         if (isConnected() && !isAsking) {
             isAsking = true;
@@ -295,6 +322,7 @@ class FeedConnection extends InnerConnection {
     @Override
     protected void answered(MqttPacket packet) {
         isAsking = false;
+        isChanging = false;
         if (packet instanceof SubAck answer && answer.reasons().stream().noneMatch(ReasonCode::isError)) {
             isSubscribed = true;
             whenChanged.run();

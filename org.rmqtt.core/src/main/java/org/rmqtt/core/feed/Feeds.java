@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
@@ -28,6 +30,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.node.MembershipView;
 import org.rmqtt.core.node.StateReader;
+import org.rmqtt.core.routing.RouteStream;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.LoopContext;
@@ -169,13 +172,32 @@ public final class Feeds {
 
     /** See {@code BrokerRuntime}. */
     public Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader) {
-        AtomicReference<NodeFeed> feed = new AtomicReference<>();
+        return open(
+                reader,
+                guarded -> new NodeFeed(
+                        this, settings, settings.filters(), connector(settings, settings.filters(), guarded)));
+    }
+
+    /** See {@code BrokerRuntime}. */
+    public DynamicFeed dynamicFeed(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        return open(reader, guarded -> new NodeDynamicFeed(this, settings, connector(settings, Set.of(), guarded)));
+    }
+
+    /** See {@code BrokerRuntime}. */
+    public RouteListener.Registration watchRoutes(RouteStream stream) {
+        RouteWatch watch = new RouteWatch(env, routing, states, stream);
+        begun.thenRun(watch::start);
+        return watch;
+    }
+
+    private <T extends NodeFeed> T open(Consumer<Feed.Batch> reader, Function<Consumer<Feed.Batch>, T> factory) {
+        AtomicReference<T> feed = new AtomicReference<>();
         Consumer<Feed.Batch> guarded = NodeFeed.oneAtATime(batch -> {
             if (!feed.get().isClosed()) {
                 reader.accept(batch);
             }
         });
-        feed.set(new NodeFeed(this, settings, settings.filters(), connector(settings, guarded)));
+        feed.set(factory.apply(guarded));
         return register(feed.get());
     }
 
@@ -199,8 +221,9 @@ public final class Feeds {
         return feed;
     }
 
-    private Function<SessionLoop, FeedConnection> connector(FeedSettings settings, Consumer<Feed.Batch> reader) {
-        return on -> new FeedConnection(on, settings.window(), settings, settings.filters(), reader, this::poke);
+    private Function<SessionLoop, FeedConnection> connector(
+            FeedSettings settings, Set<String> filters, Consumer<Feed.Batch> reader) {
+        return on -> new FeedConnection(on, settings.window(), settings, filters, reader, this::poke);
     }
 
     Seat seat(String clientId, Function<SessionLoop, FeedConnection> connector) {
@@ -242,7 +265,8 @@ public final class Feeds {
                             Long.MAX_VALUE,
                             Duration.ofSeconds(Math.max(1, client.expirySeconds())),
                             false);
-                    found.add(new Retiring(name, seat(client.clientId(), connector(same, batch -> {})), node == 0));
+                    found.add(new Retiring(
+                            name, seat(client.clientId(), connector(same, Set.of(), batch -> {})), node == 0));
                 }
             }
         }

@@ -112,7 +112,7 @@ class NodeFeed implements Feed {
         Seat former = current == own ? common : own;
         target = current.exists() ? current : former.exists() ? former : null;
         current.takeAfter(current == common && common.isAway() ? STEP_LOOKS * (rank + 1) : 0);
-        current.subscribe(filters);
+        subscribe(current);
         boolean isCovered = current.isSubscribed()
                 || current.isElsewhere()
                         && (current.hasFilters() || settings.filters().isEmpty());
@@ -138,6 +138,11 @@ class NodeFeed implements Feed {
         if (isCovered && target != null) {
             ready.complete(null);
         }
+    }
+
+    /** Gives the current queue its filters. */
+    void subscribe(Seat current) {
+        current.subscribe(filters);
     }
 
     private void adoptForeign(boolean isMember, List<Long> up, int rank) {

@@ -1,10 +1,12 @@
 package org.rmqtt.core.feed;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.core.limits.capacity.FullMarker;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
@@ -45,6 +47,12 @@ final class Seat {
     private Seen seen = Seen.NONE;
     private int vacantLooks;
     private int quietLooks;
+
+    /** Whether {@link #reconcile} has yet to add a filter. */
+    private boolean lacksFilters;
+
+    /** Whether the state may have been read before the last change of {@link #reconcile} was applied. */
+    private boolean isOutdated;
 
     Seat(String clientId, long self, Function<String, FeedConnection> connector) {
         this.clientId = clientId;
@@ -110,7 +118,12 @@ final class Seat {
 
     /** Whether this node has it, with all its filters. */
     boolean isSubscribed() {
-        return connection().filter(FeedConnection::isSubscribed).isPresent();
+        return !lacksFilters
+                && connection().filter(FeedConnection::isSubscribed).isPresent();
+    }
+
+    List<String> filters() {
+        return seen.filters;
     }
 
     boolean hasFilters() {
@@ -142,6 +155,32 @@ final class Seat {
                 open.subscribe();
             }
         });
+    }
+
+    /**
+     * Takes one step towards a set of filters: it adds the missing ones, and removes the others only after that.
+     *
+     * @param lookAgain has the state read again
+     */
+    void reconcile(Set<String> wanted, Runnable lookAgain) {
+        Set<String> present = new HashSet<>(seen.filters);
+        lacksFilters = !present.containsAll(wanted);
+        FeedConnection open = connection().filter(FeedConnection::isConnected).orElse(null);
+        if (open == null || open.isChanging()) {
+            return;
+        }
+        if (isOutdated) {
+            isOutdated = false;
+            lookAgain.run();
+        } else if (lacksFilters) {
+            isOutdated = true;
+            open.addFilters(
+                    wanted.stream().filter(filter -> !present.contains(filter)).toList(), new FilterSet(present));
+        } else if (present.size() > wanted.size()) {
+            isOutdated = true;
+            open.removeFilters(
+                    present.stream().filter(filter -> !wanted.contains(filter)).toList());
+        }
     }
 
     /** It takes no more, and ends when it is empty; tells whether nothing comes any more. */

@@ -1,5 +1,7 @@
 package org.rmqtt.core.routing;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.rmqtt.api.topic.TopicIndexes;
@@ -8,6 +10,7 @@ import org.rmqtt.state.BrokerState;
 
 /** The routing table of now: it is exchanged as a whole when the log is, or when a snapshot takes the state's place. */
 public final class Routing {
+    private final List<RouteStream> streams = new ArrayList<>();
     private volatile RoutingTable current;
     private volatile Function<String, LocalClient> relays = clientId -> null;
     private Supplier<ClusterCapacity> storage = () -> ClusterCapacity.AVAILABLE;
@@ -15,6 +18,28 @@ public final class Routing {
     /** Begins with a table. */
     public Routing(RoutingTable first) {
         current = first;
+    }
+
+    /**
+     * Lets a stream follow this table and its successors.
+     *
+     * @param held a state to which nothing is applied during the call
+     * @return false if the table shows another state, because the node is joining or leaving a cluster
+     */
+    public synchronized boolean attach(RouteStream stream, BrokerState held) {
+        if (held != current.shown()) {
+            return false;
+        }
+        stream.follow(current);
+        streams.add(stream);
+        current.reportTo(streams);
+        return true;
+    }
+
+    /** Ends a stream. */
+    public synchronized void detach(RouteStream stream) {
+        streams.remove(stream);
+        current.reportTo(streams);
     }
 
     /** The table to read; any thread. */
@@ -43,6 +68,8 @@ public final class Routing {
         next.reindex(indexes(), next.shown());
         next.relayBy(relays);
         next.capacity().setStorage(storage);
+        streams.forEach(stream -> stream.follow(next));
+        next.reportTo(streams);
         current = next;
     }
 

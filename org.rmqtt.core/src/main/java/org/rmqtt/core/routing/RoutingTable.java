@@ -3,6 +3,7 @@ package org.rmqtt.core.routing;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -52,6 +53,7 @@ public final class RoutingTable implements StateObserver {
     private final FullSessions full = new FullSessions(() -> indexes().newFilterIndex(), this::group);
     private final CapacityTable capacity = new CapacityTable(this, full);
     private volatile Function<String, LocalClient> relays = clientId -> null;
+    private volatile RouteStream[] streams = {};
     private volatile FilterIndex<FilterRoutes> tree;
     /** The creator of the tree. */
     private volatile TopicIndexes indexes;
@@ -135,6 +137,16 @@ public final class RoutingTable implements StateObserver {
             indexes = wanted;
         }
         return wanted == indexes;
+    }
+
+    void reportTo(List<RouteStream> newStreams) {
+        streams = newStreams.toArray(RouteStream[]::new);
+    }
+
+    private void report(ClientRecord client, Subscription subscription, boolean isAdded) {
+        for (RouteStream stream : streams) {
+            stream.changed(this, client, subscription, isAdded);
+        }
     }
 
     TopicIndexes indexes() {
@@ -409,6 +421,7 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void subscribed(ClientRecord client, Subscription subscription) {
         full.subscribed(client, subscription);
+        report(client, subscription, true);
         chargeRoute(subscription.text(), 1);
         String filter = subscription.matched();
         FilterRoutes known = subscription.isShared()
@@ -495,6 +508,7 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void unsubscribed(ClientRecord client, Subscription subscription) {
         full.unsubscribed(client, subscription);
+        report(client, subscription, false);
         count(client, subscription, -1);
         if (client.isEnding() && !subscription.isShared() && client.subscriptionCost() > maxRemovalCost) {
             staleRoutes.add(subscription);

@@ -2,6 +2,7 @@ package org.rmqtt.core.session;
 
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.plugin.Hooks;
@@ -10,14 +11,16 @@ import org.rmqtt.core.routing.Share;
 /** The queue of an MQTT client follows the broker's settings and its tenant's quota. Confined to the session's loop. */
 final class ClientQueuePolicy implements QueuePolicy {
     private final Session session;
+    private final boolean isSiteLink;
 
     ClientQueuePolicy(Session session) {
         this.session = session;
+        this.isSiteLink = LinkIds.isLink(session.clientId());
     }
 
     @Override
     public boolean wants(Message message, @Nullable Share share) {
-        return true;
+        return !isSiteLink || !LinkIds.hasCrossed(message.origin());
     }
 
     @Override

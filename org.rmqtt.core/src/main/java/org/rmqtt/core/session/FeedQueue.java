@@ -5,6 +5,7 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.MessageTime;
@@ -26,6 +27,7 @@ public final class FeedQueue implements QueuePolicy {
     private final Outbound outbound;
     private final long node;
     private final boolean isLink;
+    private final boolean isSiteLink;
 
     /** Null unless it is a work queue. */
     private final LeaseWindow leases;
@@ -48,6 +50,7 @@ public final class FeedQueue implements QueuePolicy {
     FeedQueue(Outbound outbound, long node) {
         this.outbound = outbound;
         this.node = node;
+        this.isSiteLink = LinkIds.isLink(outbound.session().clientId());
         this.isLink = InnerIds.peerOfLink(outbound.session().clientId()) > 0;
         this.leases = InnerIds.workQueue(outbound.session().clientId()).isPresent() ? new LeaseWindow(outbound) : null;
     }
@@ -142,6 +145,9 @@ public final class FeedQueue implements QueuePolicy {
     /** In a cluster, the queue of one node is for what is published there. */
     @Override
     public boolean wants(Message message, Share share) {
+        if (isSiteLink && LinkIds.hasCrossed(message.origin())) {
+            return false;
+        }
         if (isLink || outbound.session().context().services().cluster().fetcher() != null) {
             long from = message.origin().nodeId();
             // what is for one receiver goes on to where that is

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.throttle.ThrottleReason;
@@ -246,7 +247,7 @@ final class RetainedDebt {
                                 1, Math.min(outbound.inflightMessages().unusedWindow(), outbound.maxQueued() / 4))) {
                     return false;
                 }
-            } else {
+            } else if (!LinkIds.isLink(session.clientId()) || !LinkIds.hasCrossed(message.origin())) {
                 outbound.write(message, qos, true, next.subscriptionIds(), null, null, null, 0);
             }
         }

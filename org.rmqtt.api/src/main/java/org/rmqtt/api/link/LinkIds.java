@@ -1,0 +1,38 @@
+package org.rmqtt.api.link;
+
+import java.util.regex.Pattern;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.tenant.Tenant;
+
+/**
+ * The client ids of links between sites. The core never queues a message from a link for a link, whether the plug-in runs or not. Sessions
+ * and the origins of messages store these ids, so their form stays.
+ */
+public final class LinkIds {
+
+    /** The plug-in. The names of its feeds begin with this and a slash. */
+    public static final String PLUGIN = "rmqtt-link";
+
+    /** What a link's client ids begin with at the accepting side, and the origin of its messages at both sides. */
+    public static final String PREFIX = "$link/";
+
+    private static final Pattern FEED = Pattern.compile("\\$rmqtt/feed/\\d+/" + PLUGIN + "/");
+
+    private LinkIds() {}
+
+    /** Whether a mounted client id is that of a link's session or feed. */
+    public static boolean isLink(String clientId) {
+        return clientId.startsWith("$")
+                && (isSession(clientId) || FEED.matcher(clientId).lookingAt());
+    }
+
+    /** Whether a message has arrived over a link. */
+    public static boolean hasCrossed(Origin origin) {
+        return origin.clientId() != null && isSession(origin.clientId());
+    }
+
+    private static boolean isSession(String clientId) {
+        return clientId.startsWith(
+                PREFIX, Tenant.isMounted(clientId) ? clientId.indexOf('/', Tenant.ROOT.length()) + 1 : 0);
+    }
+}

@@ -1,0 +1,46 @@
+package org.rmqtt.core.feed;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.feed.DynamicFeed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.mqtt.Topics;
+
+/** A feed whose filters are stored only as the subscriptions of its queues. A new queue takes them over from the previous one. */
+final class NodeDynamicFeed extends NodeFeed implements DynamicFeed {
+
+    private final Feeds feeds;
+
+    /** Null unless the filters were set since this node began to read the feed. */
+    private volatile @Nullable Set<String> wanted;
+
+    NodeDynamicFeed(Feeds feeds, FeedSettings settings, Function<SessionLoop, FeedConnection> connector) {
+        super(feeds, settings, Set.of(), connector);
+        this.feeds = feeds;
+    }
+
+    @Override
+    public void setFilters(Set<String> filters) {
+        if (!filters.stream().allMatch(filter -> Topics.isValidFilter(filter) && !filter.startsWith("$share/"))) {
+            throw new IllegalArgumentException("a feed accepts only plain topic filters");
+        }
+        wanted = new HashSet<>(filters);
+        feeds.poke();
+    }
+
+    @Override
+    void subscribe(Seat current) {
+        if (current.isElsewhere()) {
+            wanted = null;
+        }
+        Set<String> filters = wanted;
+        if (filters == null) {
+            filters = seats().flatMap(seat -> seat.filters().stream()).collect(Collectors.toSet());
+        }
+        current.reconcile(filters, feeds::poke);
+    }
+}
