@@ -84,13 +84,15 @@ final class Bridge implements BridgeControl {
         site = new Site(context, runtime, plugin.plugin(), settings, meters, () -> LockSupport.unpark(thread));
 
         List<Route> routes = plugin.routes(settings);
-        isIngress = routes.isEmpty();
+        isIngress = routes.isEmpty() || site.isLink();
         FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
         outlet = new Outlet(site, routes, queue.maxAge(), System::nanoTime, new SplittableRandom());
         site.setOldestPending(outlet::oldestPendingMillis);
         feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
                 ? null
-                : runtime.feed(queue, outlet::offer);
+                : site.isLink() && !routes.isEmpty()
+                        ? runtime.dynamicFeed(queue, outlet::offer)
+                        : runtime.feed(queue, outlet::offer);
         site.setFeed(feed);
         flow(false);
         deadLetters = settings.number("dead_letters.max_messages") == 0
@@ -400,7 +402,7 @@ final class Bridge implements BridgeControl {
         return new View(
                 plugin.plugin(),
                 site.settings().text("name"),
-                site.settings().path() + "paused",
+                plugin.pauseKey(site.settings()),
                 server(),
                 state,
                 last.words(),

@@ -94,6 +94,20 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         return false;
     }
 
+    /** The plug-in is being activated, and has no settings yet. */
+    protected void starting(BundleContext context) {}
+
+    /** Valid settings are about to be applied to the bridges. */
+    protected void configured(Table settings) {}
+
+    /** The plug-in has been deactivated, and its bridges have ended. */
+    protected void stopped() {}
+
+    /** The broker. */
+    protected final BrokerRuntime runtime() {
+        return runtime;
+    }
+
     /** The broker is there. */
     @Reference
     protected final void setRuntime(BrokerRuntime broker) {
@@ -107,6 +121,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
 
         if (ALL.add(this)) {
             context.addBundleListener(ending);
+            starting(context);
         }
         Map<String, Table> enabled = new LinkedHashMap<>();
         try {
@@ -116,6 +131,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
                     "Invalid configuration for {}; its bridges keep their previous settings: {}", name, e.getMessage());
             return;
         }
+        configured(schema.read(properties).usable());
         wanted = enabled;
         if (replacer == null) {
             reconcile(context, Map.of());
@@ -190,6 +206,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             Thread.currentThread().interrupt();
         }
         awaitEnd(Map.copyOf(running));
+        stopped();
     }
 
     /** When the process ends all bridges do, side by side, while the storage can still note what they have sent. */
@@ -268,7 +285,17 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         return bridge;
     }
 
-    private List<Table> enabledBridges(Map<String, Object> properties) {
+    /** The key of the plug-in that pauses a bridge. */
+    protected String pauseKey(Table bridge) {
+        return bridge.path() + "paused";
+    }
+
+    /**
+     * The settings of the bridges that are to run.
+     *
+     * @throws IllegalArgumentException if the configuration is invalid
+     */
+    protected List<Table> enabledBridges(Map<String, Object> properties) {
         return schema.read(properties).usable().tables("bridges").stream()
                 .filter(bridge -> bridge.flag("enable"))
                 .toList();

@@ -117,7 +117,7 @@ public final class Inlet {
                 return;
             }
             reserved.check(topic);
-            publish(site.trail().mark(mapping.reshape(message, results)), arrival.delay())
+            publish(site.isLink() ? message : site.trail().mark(mapping.reshape(message, results)), arrival.delay())
                     .thenRun(() -> {
                         site.meters().add(Meters.Count.RECEIVED, 1);
                         site.meters().waited(message.createdMillis());

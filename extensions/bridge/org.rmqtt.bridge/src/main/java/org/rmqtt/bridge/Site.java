@@ -14,7 +14,9 @@ import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -108,6 +110,18 @@ public final class Site {
     /** Whether the plug-in is one of egress. */
     public boolean isEgress() {
         return plugin.contains("-egress-");
+    }
+
+    /** Whether it is a link between sites. Its queue has no fixed filters, and its messages cross without a {@link Trail}. */
+    public boolean isLink() {
+        return plugin.equals(LinkIds.PLUGIN);
+    }
+
+    /** Sets the filters of a link's outgoing queue, which must be within those of its routes. */
+    public void setFilters(Set<String> filters) {
+        if (feed instanceof DynamicFeed dynamic) {
+            dynamic.setFilters(filters);
+        }
     }
 
     /** What it calls itself there, as RMQTT does: {@code prefix:name:egress:node}. The node is 0 if any node of a cluster may run it. */

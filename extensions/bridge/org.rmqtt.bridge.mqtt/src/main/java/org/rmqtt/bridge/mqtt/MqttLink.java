@@ -73,6 +73,9 @@ final class MqttLink implements Link {
     private final TwoWayRetained retained;
     private final LoopGuard loops;
     private final Notifications notifications;
+
+    /** Null unless it is a connection of a link between sites. */
+    private final SessionHandler handler;
     /** Whether it says, as mosquitto's bridges do, that it wants nothing back of its own and RETAIN as it is. */
     private volatile boolean isPrivate;
 
@@ -89,17 +92,23 @@ final class MqttLink implements Link {
     }
 
     MqttLink(Site site, BooleanSupplier isFetchedFrom, LongSupplier clock) {
+        this(site, isFetchedFrom, clock, null);
+    }
+
+    MqttLink(Site site, BooleanSupplier isFetchedFrom, LongSupplier clock, SessionHandler handler) {
+        this.handler = handler;
         this.clock = clock;
         this.site = site;
         settings = site.settings();
-        clientId = Packets.clientId(site);
+        clientId = handler == null ? Packets.clientId(site) : handler.clientId();
         isV5 = settings.text("mqtt_ver").equals("v5");
         transport = new Transport(ServerUrl.of(settings));
         notifications = new Notifications(site, clientId);
         retained = new TwoWayRetained(site, clientId);
-        sending = new Sending(site, isV5, retained, clock);
+        sending = new Sending(site, isV5, retained, clock, topic -> handler == null || handler.retainsOutgoing(topic));
         loops = new LoopGuard(site, sending.hasRules(), isFetchedFrom);
-        receiving = new Receiving(site, clientId, isV5, retained, loops);
+        receiving = new Receiving(
+                site, clientId, isV5, retained, loops, topic -> handler == null || handler.retainsIncoming(topic));
         isPrivate = !isV5 && settings.has("topics") && settings.flag("try_private");
     }
 
@@ -110,10 +119,10 @@ final class MqttLink implements Link {
 
     @Override
     public void open() throws Exception {
-        boolean isClean = site.isTest() || Packets.isClean(settings, isV5);
+        boolean isClean = handler == null ? site.isTest() || Packets.isClean(settings, isV5) : handler.isClean();
         notifications.publishLocally(false);
         try {
-            if (!hasOpened && !isClean) {
+            if (!hasOpened && !isClean && handler == null) {
                 prepareSession();
             }
             hasOpened = true;
@@ -289,6 +298,7 @@ final class MqttLink implements Link {
 
         private boolean isOver;
         private boolean wasActive;
+        private long activeNanos;
 
         Line(MqttMessage connect, int keepAlive, boolean notifies) {
             this.notifies = notifies;
@@ -376,6 +386,7 @@ final class MqttLink implements Link {
         public void channelActive(ChannelHandlerContext context) {
             timer.received();
             wasActive = true;
+            activeNanos = clock.getAsLong();
             context.writeAndFlush(connect).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         }
 
@@ -388,6 +399,9 @@ final class MqttLink implements Link {
             MqttMessageType type = packet.fixedHeader().messageType();
             if (channel == null != (type == MqttMessageType.CONNACK)) {
                 throw new IOException("protocol error: unexpected " + type + " from the server");
+            }
+            if (handler != null && handler.consume(packet)) {
+                return;
             }
             switch (type) {
                 case CONNACK -> accepted(context, ((MqttConnAckMessage) packet).variableHeader());
@@ -423,7 +437,8 @@ final class MqttLink implements Link {
                                 .toLowerCase(Locale.ROOT)
                         + (code == MqttConnectReturnCode.CONNECTION_REFUSED_RETAIN_NOT_SUPPORTED
                                 ? "; notifications need outgoing_retain = false"
-                                : ""));
+                                : "")
+                        + (handler == null ? "" : Packets.reasonString(ack.properties())));
             }
             channel = context.channel();
             long millis = 1000 * Packets.number(ack.properties(), MqttProperties.SERVER_KEEP_ALIVE, keepAlive);
@@ -433,6 +448,10 @@ final class MqttLink implements Link {
             }
             timer.restart();
             sending.connected(channel, ack, timer);
+            if (handler != null) {
+                sending.limitBytes(new ByteWindow(clock.getAsLong() - activeNanos));
+                handler.connected(channel);
+            }
             CompletableFuture<Void> notified = notifies
                     ? notifications.connected(channel, ack.properties())
                     : CompletableFuture.completedFuture(null);

@@ -77,7 +77,10 @@ final class Packets {
         Duration expiry = isUpgraded || settings.below("v5").isEmpty()
                 ? Duration.ofDays(1)
                 : settings.duration("v5.session_expiry_interval");
-        put(properties, MqttProperties.SESSION_EXPIRY_INTERVAL, isUpgraded && isClean ? 0 : expiry.toSeconds());
+        put(
+                properties,
+                MqttProperties.SESSION_EXPIRY_INTERVAL,
+                (isUpgraded || site.isLink()) && isClean ? 0 : expiry.toSeconds());
         put(properties, MqttProperties.RECEIVE_MAXIMUM, settings.number("v5.receive_maximum"));
         put(properties, MqttProperties.MAXIMUM_PACKET_SIZE, Math.min(LARGEST, settings.size("v5.maximum_packet_size")));
         put(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, settings.number("v5.topic_alias_maximum"));
@@ -169,9 +172,14 @@ final class Packets {
 
     /** A reason code with what the other side says about it. */
     static String words(int code, MqttProperties properties) {
-        String said = value(properties, MqttProperties.REASON_STRING, String.class);
+
         ReasonCode known = ReasonCode.of(code);
-        return (known == null ? "code " + code : known.text().toLowerCase(Locale.ROOT))
-                + (said == null ? "" : " (" + said + ")");
+        return (known == null ? "code " + code : known.text().toLowerCase(Locale.ROOT)) + reasonString(properties);
+    }
+
+    /** The Reason String in parentheses, after a space; empty if there is none. */
+    static String reasonString(MqttProperties properties) {
+        String said = value(properties, MqttProperties.REASON_STRING, String.class);
+        return said == null ? "" : " (" + said + ")";
     }
 }

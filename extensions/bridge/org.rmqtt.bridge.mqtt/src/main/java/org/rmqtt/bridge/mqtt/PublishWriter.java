@@ -19,7 +19,10 @@ final class PublishWriter {
     private final ByteBuf properties = Unpooled.buffer();
     private final boolean isV5;
 
-    PublishWriter(boolean isV5) {
+    private final boolean addsTrail;
+
+    PublishWriter(boolean isV5, boolean addsTrail) {
+        this.addsTrail = addsTrail;
         this.isV5 = isV5;
     }
 
@@ -81,11 +84,13 @@ final class PublishWriter {
                     .writeBytes(its.correlationData());
         }
         for (UserProperty user : its.userProperties()) {
-            if (!user.name().equals(Trail.NAME)) {
+            if (!addsTrail || !user.name().equals(Trail.NAME)) {
                 texts(MqttProperties.USER_PROPERTY, user.name(), user.value());
             }
         }
-        texts(MqttProperties.USER_PROPERTY, Trail.NAME, parcel.trail());
+        if (addsTrail) {
+            texts(MqttProperties.USER_PROPERTY, Trail.NAME, parcel.trail());
+        }
     }
 
     private void texts(int id, String... texts) {

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.QoS;
@@ -56,6 +57,11 @@ final class Receiving {
     private final TwoWayRetained retained;
     private final RetainedFetches fetches = new RetainedFetches();
     private final LoopGuard loops;
+    private final Predicate<String> mayRetain;
+
+    /** Whether a {@link SessionHandler} subscribes, within the filters of the rules. */
+    private final boolean isLink;
+
     private volatile String trouble = "";
 
     // of one connection
@@ -72,7 +78,15 @@ final class Receiving {
     private boolean isEnding;
     private int asked;
 
-    Receiving(Site site, String clientId, boolean isV5, TwoWayRetained retained, LoopGuard loops) {
+    Receiving(
+            Site site,
+            String clientId,
+            boolean isV5,
+            TwoWayRetained retained,
+            LoopGuard loops,
+            Predicate<String> mayRetain) {
+        this.mayRetain = mayRetain;
+        this.isLink = site.isLink();
         this.retained = retained;
         this.loops = loops;
         this.settings = site.settings();
@@ -91,6 +105,9 @@ final class Receiving {
     private void beginSession() {
         unreleased.clear();
         unsubscribed.clear();
+        if (isLink) {
+            return;
+        }
         // from the top, which messages come to last
         carriers.values().stream().distinct().forEach(rule -> unsubscribed.put(0xFFFF - unsubscribed.size(), rule));
     }
@@ -290,7 +307,7 @@ final class Receiving {
     private void take(Arrival arrival, InRule rule, String remoteTopic, QoS qos, boolean retain) {
         String topic = rule.topic().apply(remoteTopic);
         QoS localQos = rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos());
-        if (!retain) {
+        if (!retain || !mayRetain.test(topic)) {
             inlet.take(arrival, rule.mapping(), topic, localQos, false);
             return;
         }

@@ -13,9 +13,9 @@ import java.util.function.IntConsumer;
  */
 final class RetainedFetches {
     /** The most fetches in flight. */
-    static final int MAX_IN_FLIGHT = 64;
+    static final int MAX_IN_FLIGHT = SessionHandler.PACKET_IDS;
 
-    private static final int FIRST_PACKET_ID = 0xF000;
+    private static final int FIRST_PACKET_ID = SessionHandler.FIRST_PACKET_ID;
 
     /** The filter to unsubscribe from, by packet identifier; empty if it is one of the bridge's own. */
     private final Map<Integer, String> inFlight = new HashMap<>();

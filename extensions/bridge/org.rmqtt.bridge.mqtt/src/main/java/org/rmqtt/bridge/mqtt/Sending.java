@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
@@ -71,6 +72,7 @@ final class Sending {
     private final List<OutRule> rules;
     private final PublishWriter writer;
     private final TwoWayRetained retained;
+    private final Predicate<String> mayRetain;
     private final IntObjectMap<Flight> flights = new IntObjectHashMap<>();
 
     /** The latest retained message of each remote topic, while it is in flight. */
@@ -114,13 +116,17 @@ final class Sending {
     private int refillAt;
     private Flight alone;
 
-    Sending(Site site, boolean isV5, TwoWayRetained retained, LongSupplier clock) {
+    /** Null unless it is a link between sites. */
+    private ByteWindow byteWindow;
+
+    Sending(Site site, boolean isV5, TwoWayRetained retained, LongSupplier clock, Predicate<String> mayRetain) {
+        this.mayRetain = mayRetain;
         this.clock = clock;
         this.retained = retained;
         this.site = site;
         this.isV5 = isV5;
         rules = OutRule.of(site.settings(), site.isEgress());
-        writer = new PublishWriter(isV5);
+        writer = new PublishWriter(isV5, !site.isLink());
     }
 
     boolean hasRules() {
@@ -143,7 +149,7 @@ final class Sending {
         window = Packets.number(ack.properties(), MqttProperties.RECEIVE_MAXIMUM, 0xFFFF);
         mostBytes = Math.min(
                 Packets.LARGEST, Packets.number(ack.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Packets.LARGEST));
-        if (openExact + leftovers > 0 && qos2.failed()) {
+        if (openExact + leftovers > 0 && !site.isLink() && qos2.failed()) {
             LOG.warn(
                     "Bridge {} sends QoS 2 messages with QoS 1 from now on: the server did not acknowledge QoS 2 on two connections; set max_qos = 1 if it does not support it",
                     site.name());
@@ -167,6 +173,11 @@ final class Sending {
         flights.values().removeIf(flight -> flight.qos.value() > mostQos.value() && !flight.isReleased);
         releaseAbandoned();
         latestRetained.values().removeIf(flight -> flights.get(flight.packetId) != flight);
+    }
+
+    /** Limits the bytes in flight on this connection. */
+    synchronized void limitBytes(ByteWindow limit) {
+        byteWindow = limit;
     }
 
     /** Ends the QoS 2 exchanges of messages that have become dead letters. The PUBCOMP frees the identifier. */
@@ -218,6 +229,7 @@ final class Sending {
         long now = clock.getAsLong();
         if (!throttled.isEmpty()
                 || !rate.admits(now)
+                || (byteWindow != null && !byteWindow.admits(output.offset(), timer.confirmedOffset(), now))
                 || !hasRoom(qos, goesAlone ? 1 : window(isRepeated, now))
                 || (flight == null && qos == QoS.EXACTLY_ONCE && !hasFreeExactId())) {
             isWaitedFor = true;
@@ -248,7 +260,8 @@ final class Sending {
         }
         boolean retain = retains
                 && Objects.requireNonNullElse(rule.retain(), message.retain())
-                && !(rule.isTwoWay() && retained.isOvertaken(message));
+                && !(rule.isTwoWay() && retained.isOvertaken(message))
+                && mayRetain.test(topic);
         int flags = qos.value() << 1 | (retain ? 1 : 0);
         try {
             write(parcel, flight, topic, flags);

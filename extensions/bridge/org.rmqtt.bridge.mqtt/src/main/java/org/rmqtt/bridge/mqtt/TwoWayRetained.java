@@ -67,7 +67,7 @@ final class TwoWayRetained {
         this.site = site;
         this.clientId = clientId;
         filters = OutRule.of(site.settings(), site.isEgress()).stream()
-                .filter(OutRule::isTwoWay)
+                .filter(rule -> rule.isTwoWay() && !site.isLink())
                 .map(rule -> rule.route().filter())
                 .toList();
         hasSentRetained = !site.settings().flag("sync_retained");
