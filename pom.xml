@@ -47,6 +47,7 @@
     <module>extensions/auth/org.rmqtt.tenants</module>
     <module>extensions/bridge/org.rmqtt.bridge</module>
     <module>extensions/bridge/org.rmqtt.bridge.mqtt</module>
+    <module>extensions/bridge/org.rmqtt.link</module>
     <module>extensions/bridge/org.rmqtt.bridge.kafka</module>
     <module>extensions/bridge/org.rmqtt.bridge.nats</module>
     <module>extensions/bridge/org.rmqtt.bridge.reductstore</module>

@@ -52,6 +52,7 @@
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.sql</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.http</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.republish</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.link</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.http.api</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion><exclusion><groupId>io.prometheus</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>org.roaringbitmap</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage.redis</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>redis.clients</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>

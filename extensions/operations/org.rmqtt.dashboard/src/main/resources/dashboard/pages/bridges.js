@@ -12,6 +12,7 @@ import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const TONES = { connected: "good", down: "bad" };
+const LINK = "rmqtt-link";
 
 function buttons(row) {
   const path = "/bridges/" + row.plugin + "/" + encodeURIComponent(row.name);
@@ -24,9 +25,9 @@ function buttons(row) {
     button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
     row.queue_messages > 0 && backlogLink({ plugin: row.plugin, name: row.name }),
     row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
-    row.queue_messages > 0 && skipButton(path),
+    row.queue_messages > 0 && row.sent !== undefined && skipButton(path),
     may("administer") && row.queue_messages > 0 && risky("Purge the queue", question, () => call("DELETE", path + "/queue")),
-    may("administer") && risky("Delete", deletion, () => everywhere("DELETE", path)),
+    may("administer") && row.plugin !== LINK && risky("Delete", deletion, () => everywhere("DELETE", path)),
   );
 }
 
@@ -34,13 +35,16 @@ function card(row) {
   const nodes = row.nodes.filter((node) => node.state !== "standby").map((node) => t("Node {0}", nodeName(node.node_id)));
   const isOut = !row.plugin.includes("ingress") || row.sent + row.queue_messages > 0;
   const oldest = row.queue_messages ? duration(1000 * row.queue_age_seconds) : null;
+  // The accepting side of a link has only its queue.
+  const isAccepted = row.sent === undefined;
+  const queue = { "Queued messages": row.queue_messages, "Oldest message": oldest, Dropped: loss(row.dropped) };
   return el(
     "article",
     { class: "card", "data-key": row.plugin + row.name },
     el("h2", {}, row.name, " ", badge(TONES[row.state] ?? "soft", t(row.state))),
-    el("p", { class: "soft" }, [row.plugin, row.server, ...nodes].join(" · ")),
+    el("p", { class: "soft" }, [row.plugin, row.server, ...nodes].filter(Boolean).join(" · ")),
     row.last_error && el("p", { class: row.state === "down" ? "bad" : "soft" }, `${t("Last error")}, ${row.last_error_at}: ${fromServer(row.last_error)}`),
-    list("figures", {
+    list("figures", isAccepted ? queue : {
       ...(isOut && { "Queued messages": row.queue_messages, Bytes: bytes(row.queue_bytes), "Oldest message": oldest, Sent: row.sent }),
       ...((!isOut || row.received > 0) && { Received: row.received }),
       "Messages/s": row.messages_per_second,

@@ -122,6 +122,7 @@ final class Activations {
             case "opentelemetry" -> call("opentelemetry.OtlpSettings", "of", properties);
             case "acme" -> call("acme.AcmeSettings", "of", properties);
             case "queue" -> queues();
+            case "link" -> call(create("link.LinkPlugin"), "enabledBridges", properties);
             case "sys-topic" -> call("sys.topic.SysTopic", "wanted", properties);
             case "tenants" -> call("tenants.TenantPolicy", "of", properties);
             case "topic-rewrite" -> create("topic.rule.RewriteRules", table().tables("rules"));

@@ -292,7 +292,7 @@ class KeysIT {
             }
         }
         // BridgeKeysIT compares the keys of bridges with their tables in docs/reference/bridges.md
-        all.keySet().removeIf(pid -> pid.matches("org\\.rmqtt\\.(bridge\\.(in|e)gress\\..*|republish)"));
+        all.keySet().removeIf(pid -> pid.matches("org\\.rmqtt\\.(bridge\\.(in|e)gress\\..*|republish|link)"));
         return new ConfigurationReference(template.lines().toList(), all, PLUGINS);
     }
 }

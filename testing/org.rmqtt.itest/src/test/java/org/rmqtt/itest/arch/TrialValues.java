@@ -66,7 +66,7 @@ final class TrialValues {
 
     /** For a bridge, the example of its shipped file. */
     static List<String> validFiles(String plugin) throws IOException {
-        if (!plugin.matches("rmqtt-(bridge-(in|e)gress-.*|republish)")) {
+        if (!plugin.matches("rmqtt-(bridge-(in|e)gress-.*|republish|link)")) {
             return VALID.getOrDefault(plugin, List.of("# defaults\n"));
         }
         return List.of(Files.readString(BrokerProcess.root().resolve("config/plugins/" + plugin + ".toml"))

@@ -129,6 +129,9 @@ final class CredentialPlaces {
     private static void addBridges(Map<String, String> files) {
         String out = "local.topic_filter = 'fixed'\n";
         String in = "remote.topic = 'in'\nlocal.topic = 'in'\n";
+        files.put(
+                "rmqtt-link",
+                "[[links]]\nenable = false\nname = 'a'\nin = ['in']\nserver = 'ws://@{}/mqtt?k=#{}'\nusername = 'u'\npassword = '#{}'\nclient_key_password = '#{}'\n");
         for (String direction : List.of("egress", "ingress")) {
             String entry = direction.equals("egress") ? out + "remote.topic = 'out'\n" : in;
             String mqtt = direction + "-mqtt";

@@ -115,6 +115,12 @@ record SwapPlan(String bundle, String toml, String change) {
                 when + "remote.fields.n = 'payload'");
         add(
                 plans,
+                "rmqtt-link",
+                "[[grants]]\nname = 'in'\nusername = 'in'\nin = ['in']\n[[links]]\nname = 'soak'\nserver = '" + dead
+                        + "'\n",
+                "out = ['out/%d']");
+        add(
+                plans,
                 "rmqtt-republish",
                 "[[bridges]]\nenable = true\n" + QUEUE + "[[bridges.entries]]",
                 when + "remote.topic = 'again'");

@@ -1,0 +1,156 @@
+package org.rmqtt.link;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.broker.ClientView;
+import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.link.FilterSet;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.tenant.Tenant;
+
+/** Announces this side's interest on one control connection. Confined to the plug-in's thread. */
+final class Announcer {
+
+    private final LinkContext context;
+    private final String controlId;
+    private final String sessionId;
+    private final @Nullable Tenant tenant;
+    private final Announcement out = new Announcement(this::send);
+    private final RetainedCopies copies;
+    private @Nullable Interest interest;
+
+    /** Null before the first commit, and after the end. */
+    private volatile @Nullable FilterSet announced;
+
+    /** The filters that were withdrawn since the last check, and those withdrawn before it that the other side has not acknowledged. */
+    private final Set<String> justRemoved = new HashSet<>();
+
+    private final Set<String> removed = new HashSet<>();
+    private long sentNanos;
+    private boolean isClosed;
+
+    /** The client ids are mounted. */
+    Announcer(LinkContext context, String controlId, String sessionId) {
+        this.context = context;
+        this.controlId = controlId;
+        this.sessionId = sessionId;
+        this.tenant = Tenant.of(controlId);
+        this.copies = new RetainedCopies(context, sessionId, () -> announced);
+    }
+
+    void start(Table grant) {
+        context.obstacle()
+                .thenAcceptBothAsync(
+                        context.runtime().subscriptions(sessionId),
+                        (obstacle, subscriptions) -> {
+                            if (!obstacle.isEmpty()) {
+                                close(obstacle);
+                            } else if (!isClosed) {
+                                begin(grant, subscriptions);
+                            }
+                        },
+                        context.thread());
+    }
+
+    private void begin(Table grant, List<RouteView> subscriptions) {
+        out.add(Announcement.OFFERED, grant.texts("out"));
+        out.add(Announcement.SUBSCRIBED, local(subscriptions.stream().map(RouteView::text)));
+        List<String> topics = grant.texts("in").stream().map(this::mount).toList();
+        // copies that an earlier connection has left
+        justRemoved.addAll(topics);
+        interest = context.filters().watch(topics, this::announce);
+    }
+
+    private void announce() {
+        FilterSet next = Objects.requireNonNull(Objects.requireNonNull(interest).filters());
+        Set<String> before =
+                Objects.requireNonNullElse(announced, FilterSet.EMPTY).filters();
+        List<String> gone = before.stream()
+                .filter(filter -> !next.filters().contains(filter))
+                .toList();
+        announced = next;
+        justRemoved.addAll(gone);
+        out.add(Announcement.ADDED, local(next.filters().stream().filter(filter -> !before.contains(filter))));
+        out.add(Announcement.REMOVED, local(gone.stream()));
+        out.add(Announcement.COMMIT, List.of(""));
+        out.flush();
+    }
+
+    private String mount(String topic) {
+        return tenant == null
+                ? topic
+                : Objects.requireNonNull(tenant.mount(topic), "the filter is too long for a tenant");
+    }
+
+    private Collection<String> local(Stream<String> filters) {
+        return (tenant == null ? filters : filters.map(tenant::local).filter(Objects::nonNull)).toList();
+    }
+
+    private void send(byte[] payload) {
+        sentNanos = System.nanoTime();
+        Origin origin = new Origin(Origin.Kind.SYSTEM, context.runtime().nodeId(), LinkIds.PLUGIN, null, null);
+        context.runtime()
+                .send(
+                        controlId,
+                        new Message(
+                                mount(Announcement.TOPIC),
+                                payload,
+                                QoS.AT_LEAST_ONCE,
+                                false,
+                                MessageProperties.NONE,
+                                origin,
+                                System.currentTimeMillis()));
+    }
+
+    /** Call it once a second. */
+    void check() {
+        context.runtime().client(controlId).thenAcceptAsync(this::check, context.thread());
+    }
+
+    private void check(Optional<ClientView> client) {
+        if (client.filter(ClientView::connected).isEmpty()) {
+            close("the control connection has ended");
+        } else if (announced != null) {
+            // until the other side has removed a filter, it would not send the retained messages again if the filter
+            // returned
+            if (client.get().queueMessages() + client.get().inflightMessages() == 0) {
+                copies.sweep(removed);
+                removed.clear();
+            }
+            removed.addAll(justRemoved);
+            justRemoved.clear();
+            if (System.nanoTime() - sentNanos >= TimeUnit.SECONDS.toNanos(Announcement.HEARTBEAT_SECONDS)) {
+                out.flush();
+            }
+        }
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Tells the other side to end the link. Both sides keep the last interest. */
+    void close(String reason) {
+        if (!isClosed) {
+            isClosed = true;
+            announced = null;
+            if (interest != null) {
+                context.filters().unwatch(interest);
+            }
+            out.add(Announcement.ERROR, List.of(reason));
+            out.flush();
+        }
+    }
+}

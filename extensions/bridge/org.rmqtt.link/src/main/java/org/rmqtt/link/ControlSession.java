@@ -1,0 +1,157 @@
+package org.rmqtt.link;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.bridge.mqtt.SessionHandler;
+
+/**
+ * One control connection of the dialing side. It receives the {@link Announcement}s, which on the data connection would wait behind its
+ * backlog. Confined to the connection's loop, except for the methods that say otherwise.
+ */
+final class ControlSession implements SessionHandler {
+
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final int FILTER_BYTES = 100;
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(4 * Announcement.HEARTBEAT_SECONDS);
+
+    /** The filters of the grant's {@code out}, and those that the link's session has. */
+    record Greeting(Set<String> offered, Set<String> subscribed) {}
+
+    private final String clientId;
+    private final Consumer<Set<String>> onInterest;
+    private final CompletableFuture<Greeting> greeting = new CompletableFuture<>();
+    private final Set<String> offered = new HashSet<>();
+    private final Set<String> subscribed = new HashSet<>();
+    private final Set<String> interest = new HashSet<>();
+    private @Nullable Channel channel;
+    private long sequence;
+    private long bytes;
+    private volatile long receivedNanos;
+
+    /** The consumer gets each complete interest of the server, and must not keep the set. */
+    ControlSession(String name, Consumer<Set<String>> onInterest) {
+        this.clientId = LinkIds.PREFIX + name + "/" + UUID.randomUUID();
+        this.onInterest = onInterest;
+    }
+
+    @Override
+    public String clientId() {
+        return clientId;
+    }
+
+    @Override
+    public boolean isClean() {
+        return true;
+    }
+
+    @Override
+    public void connected(Channel newChannel) {
+        channel = newChannel;
+        receivedNanos = System.nanoTime();
+        newChannel
+                .closeFuture()
+                .addListener(
+                        closed -> greeting.completeExceptionally(new IOException("the server closed the connection")));
+    }
+
+    @Override
+    public boolean consume(MqttMessage packet) throws IOException {
+        if (!(packet instanceof MqttPublishMessage publish)) {
+            return false;
+        }
+        try {
+            if (publish.variableHeader().topicName().equals(Announcement.TOPIC)) {
+                receivedNanos = System.nanoTime();
+                for (String item : Announcement.read(ByteBufUtil.getBytes(publish.payload()), sequence++)) {
+                    apply(item.charAt(0), item.substring(1));
+                }
+            }
+        } catch (IOException e) {
+            greeting.completeExceptionally(e);
+            throw e;
+        }
+        if (publish.fixedHeader().qosLevel() == MqttQoS.AT_LEAST_ONCE) {
+            Objects.requireNonNull(channel)
+                    .write(MqttMessageBuilders.pubAck()
+                            .packetId(publish.variableHeader().packetId())
+                            .build())
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        }
+        return true;
+    }
+
+    private void apply(char kind, String text) throws IOException {
+        switch (kind) {
+            case Announcement.OFFERED -> add(offered, text);
+            case Announcement.SUBSCRIBED -> add(subscribed, text);
+            case Announcement.ADDED -> add(interest, text);
+            case Announcement.REMOVED -> bytes -= interest.remove(text) ? weight(text) : 0;
+            case Announcement.COMMIT -> commit();
+            case Announcement.ERROR -> throw new IOException("the server ended the link: " + text);
+            default -> {}
+        }
+    }
+
+    private void add(Set<String> filters, String filter) throws IOException {
+        if (TopicFilter.parse(filter).isPresent() && filters.add(filter)) {
+            bytes += weight(filter);
+        }
+        if (bytes > MAX_BYTES) {
+            throw new IOException("the server's filters exceed a sixteenth of the heap; lower max_filters there");
+        }
+    }
+
+    private static long weight(String filter) {
+        return FILTER_BYTES + (long) filter.length();
+    }
+
+    private void commit() {
+        onInterest.accept(interest);
+        if (!greeting.isDone()) {
+            greeting.complete(new Greeting(new HashSet<>(offered), new HashSet<>(subscribed)));
+        }
+    }
+
+    /** Waits for the first commit, on another thread. The timeout restarts on progress. */
+    Greeting awaitGreeting(Duration timeout) throws IOException, InterruptedException, ExecutionException {
+        while (true) {
+            try {
+                return greeting.get(receivedNanos + timeout.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                checkSilence(timeout.toNanos());
+            }
+        }
+    }
+
+    /** Fails if the heartbeats have ended. Any thread. */
+    void checkHeartbeat() throws IOException {
+        checkSilence(SILENCE_NANOS);
+    }
+
+    private void checkSilence(long maxNanos) throws IOException {
+        if (System.nanoTime() - receivedNanos >= maxNanos) {
+            throw new IOException(
+                    "timeout: the server announces no subscriptions; it must run rmqtt-link, and let this user read "
+                            + Announcement.TOPIC);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package org.rmqtt.link;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubAckMessage;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
+import io.netty.handler.codec.mqtt.MqttUnsubAckMessage;
+import java.util.List;
+import java.util.Set;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.link.FilterSet;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.mqtt.SessionHandler;
+
+/**
+ * The persistent session of the dialing side at the server, from connection to connection. A queued message that its receiving side no
+ * longer subscribes to loses its RETAIN flag, because nothing would keep the copy up to date. Thread-safe.
+ */
+final class DataSession implements SessionHandler {
+
+    private final Site site;
+    private final String clientId;
+    private final RetainedCopies copies;
+    private volatile Set<String> listed = Set.of();
+    private volatile @Nullable RemoteSubscriptions subscriptions;
+    private volatile @Nullable FilterSet serverInterest;
+
+    DataSession(LinkContext context, Site site) {
+        this.site = site;
+        this.clientId = LinkIds.PREFIX + site.settings().text("name");
+        this.copies = new RetainedCopies(context, clientId, this::subscribed);
+    }
+
+    /** Prepares a connection, with the subscriptions that the server has listed. */
+    void begin(Set<String> subscribed) {
+        listed = subscribed;
+    }
+
+    /** The connection has ended. */
+    void end() {
+        subscriptions = null;
+    }
+
+    void setServerInterest(FilterSet filters) {
+        serverInterest = filters;
+    }
+
+    /** Subscribes and unsubscribes as far as necessary. */
+    void reconcile(FilterSet interest) {
+        RemoteSubscriptions current = subscriptions;
+        if (current != null) {
+            boolean isFirst = current.possible() == null;
+            current.reconcile(interest, System.nanoTime());
+            if (isFirst) {
+                // copies that an earlier connection has left
+                copies.sweep(BridgeSettings.topics(site.settings(), true));
+            }
+        }
+    }
+
+    String warning() {
+        RemoteSubscriptions current = subscriptions;
+        return current == null ? "" : current.warning();
+    }
+
+    private @Nullable FilterSet subscribed() {
+        RemoteSubscriptions current = subscriptions;
+        return current == null ? null : current.possible();
+    }
+
+    @Override
+    public String clientId() {
+        return clientId;
+    }
+
+    @Override
+    public boolean isClean() {
+        return false;
+    }
+
+    @Override
+    public void connected(Channel channel) {
+        subscriptions = new RemoteSubscriptions(new Requests(channel), listed, copies::sweep);
+    }
+
+    @Override
+    public boolean consume(MqttMessage packet) {
+        RemoteSubscriptions current = subscriptions;
+        if (current != null && packet instanceof MqttSubAckMessage ack) {
+            current.subscribed(ack.variableHeader().messageId(), ack.payload().reasonCodes());
+        } else if (current != null && packet instanceof MqttUnsubAckMessage ack) {
+            current.unsubscribed(ack.variableHeader().messageId());
+        } else {
+            return false;
+        }
+        site.wake();
+        return true;
+    }
+
+    @Override
+    public boolean retainsIncoming(String topic) {
+        return mayCover(subscribed(), topic);
+    }
+
+    @Override
+    public boolean retainsOutgoing(String topic) {
+        return mayCover(serverInterest, topic);
+    }
+
+    private static boolean mayCover(@Nullable FilterSet filters, String topic) {
+        return filters == null || filters.covers(topic);
+    }
+
+    private record Requests(Channel channel) implements RemoteSubscriptions.Server {
+
+        @Override
+        public void subscribe(int packetId, List<String> filters, Set<String> withoutRetained) {
+            MqttMessageBuilders.SubscribeBuilder packet =
+                    MqttMessageBuilders.subscribe().messageId(packetId);
+            for (String filter : filters) {
+                RetainedHandlingPolicy retained = withoutRetained.contains(filter)
+                        ? RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE
+                        : RetainedHandlingPolicy.SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS;
+                packet.addSubscription(filter, new MqttSubscriptionOption(MqttQoS.EXACTLY_ONCE, true, true, retained));
+            }
+            send(packet.build());
+        }
+
+        @Override
+        public void unsubscribe(int packetId, List<String> filters) {
+            MqttMessageBuilders.UnsubscribeBuilder packet =
+                    MqttMessageBuilders.unsubscribe().messageId(packetId);
+            filters.forEach(packet::addTopicFilter);
+            send(packet.build());
+        }
+
+        private void send(MqttMessage packet) {
+            channel.writeAndFlush(packet).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package org.rmqtt.link;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jetbrains.annotations.Nullable;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.rmqtt.api.bridge.BridgeControl;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
+import org.rmqtt.api.tenant.Tenant;
+
+/**
+ * The links that this side accepts. A link's session has the client id {@code $link/NAME}, and its control connections {@code
+ * $link/NAME/RANDOM}. The public methods are for any thread, and the others for the plug-in's.
+ */
+final class Grants {
+
+    static final String PAUSED = "the link is paused there";
+
+    /** The session of a tenant's link is found by a scan of all sessions, unless it has connected to this node. */
+    private static final long SCAN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final Duration MIN_SESSION_EXPIRY = Duration.ofDays(1);
+
+    private record Running(AcceptedLink link, ServiceRegistration<BridgeControl> registration) {}
+
+    private final LinkContext context;
+    private final BundleContext bundle;
+    private final Map<String, Running> running = new HashMap<>();
+    private volatile Map<String, Table> byName = Map.of();
+    private long scanNanos = System.nanoTime();
+
+    Grants(LinkContext context, BundleContext bundle) {
+        this.context = context;
+        this.bundle = bundle;
+    }
+
+    /** Replaces the grants. */
+    public void configure(List<Table> grants) {
+        byName = grants.stream().collect(Collectors.toMap(grant -> grant.text("name"), grant -> grant));
+        context.thread().execute(() -> apply(byName, "its grant was removed"));
+    }
+
+    private void apply(Map<String, Table> grants, String reasonOfRemoval) {
+        for (String name : List.copyOf(running.keySet())) {
+            if (!grants.containsKey(name)) {
+                Running removed = running.remove(name);
+                removed.link.close(reasonOfRemoval);
+                removed.registration.unregister();
+            }
+        }
+        grants.forEach((name, grant) ->
+                running.computeIfAbsent(name, key -> start(grant)).link.change(grant));
+    }
+
+    private Running start(Table grant) {
+        AcceptedLink link = new AcceptedLink(context, grant);
+        return new Running(link, bundle.registerService(BridgeControl.class, link, null));
+    }
+
+    /** The link that a local client id belongs to; empty for an ordinary client. */
+    private static String nameOf(String clientId) {
+        return clientId.startsWith(LinkIds.PREFIX)
+                ? clientId.substring(LinkIds.PREFIX.length()).split("/", 2)[0]
+                : "";
+    }
+
+    private @Nullable Table grantOf(ClientInfo client) {
+        Table grant = client.clientId().startsWith(LinkIds.PREFIX) ? byName.get(nameOf(client.clientId())) : null;
+        return grant != null && grant.text("username").equals(client.username()) ? grant : null;
+    }
+
+    /** Reserves the client ids of links for their users. */
+    public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
+        if (!client.clientId().startsWith(LinkIds.PREFIX)) {
+            return Optional.empty();
+        }
+        Table grant = grantOf(client);
+        if (grant == null) {
+            return Optional.of(new AuthDecision.Deny(
+                    ReasonCode.NOT_AUTHORIZED, "rmqtt-link has no grant with this link name and user name"));
+        }
+        return grant.flag("paused")
+                ? Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, PAUSED))
+                : Optional.empty();
+    }
+
+    /** The limits of a link's session. */
+    public ClientLimits limits(ClientInfo client) {
+        Table grant = grantOf(client);
+        if (grant == null) {
+            return ClientLimits.NONE;
+        }
+        if (isControl(client.clientId())) {
+            return ClientLimits.NONE.withMaxQueueMessages(Announcement.MAX_QUEUED);
+        }
+        Duration maxAge = grant.duration("queue.max_age");
+        return ClientLimits.NONE
+                .withMaxQueueMessages(grant.number("queue.max_messages"))
+                .withMaxInflight(grant.number("max_inflight"))
+                .withMaxSubscriptions(0)
+                .withMessageExpiry(maxAge)
+                .withMaxSessionExpiry(maxAge.compareTo(MIN_SESSION_EXPIRY) > 0 ? maxAge : MIN_SESSION_EXPIRY);
+    }
+
+    private static boolean isControl(String localClientId) {
+        return localClientId.indexOf('/', LinkIds.PREFIX.length()) >= 0;
+    }
+
+    /** A client with a mounted id has connected. */
+    public void connected(ClientInfo client) {
+        ClientInfo local = Tenant.localView(client);
+        if (grantOf(local) != null) {
+            context.thread().execute(() -> serve(client));
+        }
+    }
+
+    private void serve(ClientInfo client) {
+        ClientInfo local = Tenant.localView(client);
+        Running granted = grantOf(local) == null ? null : running.get(nameOf(local.clientId()));
+        if (granted != null && isControl(local.clientId())) {
+            granted.link.announceTo(client.clientId());
+        } else if (granted != null) {
+            granted.link.locate(client.clientId());
+        }
+    }
+
+    /** Call it once a second. */
+    void check() {
+        running.values().forEach(each -> each.link.check());
+        if (System.nanoTime() - scanNanos >= 0 && running.values().stream().anyMatch(each -> each.link.isMissing())) {
+            scanNanos = System.nanoTime() + SCAN_NANOS;
+            context.runtime()
+                    .clients(
+                            view -> !view.connected()
+                                    && LinkIds.isLink(view.client().clientId()),
+                            Integer.MAX_VALUE)
+                    .thenAcceptAsync(found -> found.forEach(view -> serve(view.client())), context.thread());
+        }
+    }
+
+    void close() {
+        apply(Map.of(), "rmqtt-link has been stopped there");
+    }
+}

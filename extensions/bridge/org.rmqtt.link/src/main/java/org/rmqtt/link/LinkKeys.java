@@ -1,0 +1,194 @@
+package org.rmqtt.link;
+
+import static org.rmqtt.api.config.Takes.Form.CHOICES;
+import static org.rmqtt.api.config.Takes.Form.DURATION;
+import static org.rmqtt.api.config.Takes.Form.SIZE;
+import static org.rmqtt.bridge.settings.CommonKeys.ALWAYS;
+import static org.rmqtt.bridge.settings.CommonKeys.MANY;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.MoreKeys.Key;
+import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.tls.FileChecks;
+import org.rmqtt.bridge.settings.ServerUrl;
+
+/** The keys of {@code rmqtt-link}. */
+public final class LinkKeys {
+
+    private static final String NAME = "\\w[\\w.-]{0,63}";
+    private static final String NAMES = "at most 64 letters, digits, dots, hyphens and underscores";
+    private static final String FILTER = "a topic filter without $share and without quotation marks";
+
+    private LinkKeys() {}
+
+    @MoreKeys(
+            prefix = "links.#.",
+            manual = "links.md#Keys of a link",
+            keys = {
+                @Key(name = "enable", type = boolean.class, absent = "true"),
+                @Key(name = "name", required = true, takes = @Takes(pattern = NAME, expected = NAMES)),
+                @Key(
+                        name = "server",
+                        required = true,
+                        takes =
+                                @Takes(
+                                        check = Server.class,
+                                        expected =
+                                                "an address such as tcp://host:1883, tls://host:8883 or wss://host/mqtt")),
+                @Key(name = "username"),
+                @Key(name = "password"),
+                @Key(
+                        name = "in",
+                        type = String[].class,
+                        takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
+                @Key(
+                        name = "out",
+                        type = String[].class,
+                        takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
+                @Key(name = "paused", type = boolean.class, absent = "false"),
+                @Key(name = "root_cert"),
+                @Key(name = "public_roots", type = boolean.class, absent = "true"),
+                @Key(name = "client_cert"),
+                @Key(name = "client_key"),
+                @Key(name = "client_key_password"),
+                @Key(name = "keepalive", absent = "30s", takes = @Takes(value = DURATION, from = "1s", to = "65535s")),
+                @Key(
+                        name = "connect_timeout",
+                        absent = "20s",
+                        takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
+                @Key(name = "timeout", absent = "15s", takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
+                @Key(
+                        name = "reconnect_interval",
+                        absent = "5s",
+                        takes = @Takes(value = DURATION, from = "10ms", to = "1h")),
+                @Key(
+                        name = "max_inflight",
+                        type = int.class,
+                        absent = "1024",
+                        takes = @Takes(from = "1", to = "32768")),
+                @Key(
+                        name = "queue.max_messages",
+                        type = int.class,
+                        absent = "1000000",
+                        takes = @Takes(from = "1", to = MANY)),
+                @Key(
+                        name = "queue.max_size",
+                        absent = "1GB",
+                        takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @Key(name = "queue.max_age", absent = "7d", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
+                @Key(
+                        name = "queue.when_full",
+                        absent = "drop_oldest",
+                        takes = @Takes(words = {"drop_oldest", "reject"}))
+            })
+    interface Links {}
+
+    @MoreKeys(
+            prefix = "grants.#.",
+            manual = "links.md#Keys of a grant",
+            keys = {
+                @Key(name = "enable", type = boolean.class, absent = "true"),
+                @Key(name = "name", required = true, takes = @Takes(pattern = NAME, expected = NAMES)),
+                @Key(name = "username", required = true),
+                @Key(
+                        name = "in",
+                        type = String[].class,
+                        takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
+                @Key(
+                        name = "out",
+                        type = String[].class,
+                        takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
+                @Key(name = "paused", type = boolean.class, absent = "false"),
+                @Key(name = "max_inflight", type = int.class, absent = "256", takes = @Takes(from = "1", to = "32768")),
+                @Key(
+                        name = "queue.max_messages",
+                        type = int.class,
+                        absent = "1000000",
+                        takes = @Takes(from = "1", to = MANY)),
+                @Key(name = "queue.max_age", absent = "7d", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS))
+            })
+    interface Grants {}
+
+    /** {@code rmqtt-link}. */
+    @MoreKeys(
+            include = {Links.class, Grants.class},
+            expandsVariables = true,
+            checks = Check.class,
+            manual = "links.md#Filters",
+            keys =
+                    @Key(
+                            name = "max_filters",
+                            type = int.class,
+                            absent = "10000",
+                            takes = @Takes(from = "0", to = "100000")))
+    public interface Config {}
+
+    /** The enabled tables of {@code links} or {@code grants}. */
+    static List<Table> enabled(Table settings, String list) {
+        return settings.tables(list).stream()
+                .filter(each -> each.flag("enable"))
+                .toList();
+    }
+
+    static final class Server implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return !text.contains("@")
+                    && ServerUrl.parse(text)
+                            .filter(url -> url.scheme().matches("wss?")
+                                    || (url.scheme().matches("|tcp|tls|ssl|mqtts?")
+                                            && url.path().length() <= 1))
+                            .isPresent();
+        }
+    }
+
+    static final class PlainFilter implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return !text.contains("\"")
+                    && TopicFilter.parse(text)
+                            .filter(filter -> filter.kind() == TopicFilter.Kind.PLAIN)
+                            .isPresent();
+        }
+    }
+
+    static final class Check implements SettingsCheck {
+        @Override
+        public List<Finding> check(Table settings) {
+            Set<String> names = new HashSet<>();
+            List<Finding> findings = new ArrayList<>();
+            for (String list : List.of("links", "grants")) {
+                for (Table link : enabled(settings, list)) {
+                    if (link.has("name") && !names.add(link.text("name"))) {
+                        findings.add(Finding.invalid(
+                                link.path() + "name", link.path() + "name: duplicate link name " + link.text("name")));
+                    }
+                    link.require("in", "out").ifPresent(findings::add);
+                }
+            }
+            return findings;
+        }
+
+        @Override
+        public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
+            return enabled(settings, "links").stream()
+                    .flatMap(link -> new FileChecks(link, files)
+                                    .authorities("root_cert")
+                                    .identity("client_cert", "client_key", "client_key_password")
+                                    .findings()
+                                    .stream())
+                    .toList();
+        }
+    }
+}

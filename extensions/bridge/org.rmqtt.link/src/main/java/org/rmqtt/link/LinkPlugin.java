@@ -1,0 +1,181 @@
+package org.rmqtt.link;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.rmqtt.api.broker.RouteListener;
+import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.event.BrokerEvent;
+import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.plugin.ClientLimiter;
+import org.rmqtt.api.plugin.Interception;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
+import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.bridge.BridgePlugin;
+import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.Route;
+import org.rmqtt.bridge.Site;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code rmqtt-link}: runs each link that this side dials as a bridge, and accepts those that it grants. */
+@Component(
+        name = "org.rmqtt.link",
+        service = {
+            Readiness.class,
+            PluginFigures.class,
+            Gatekeeper.class,
+            ClientLimiter.class,
+            PublishInterceptor.class,
+            BrokerListener.class
+        },
+        property = BrokerListener.TYPES + "=ClientConnected",
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class LinkPlugin extends BridgePlugin
+        implements Gatekeeper, ClientLimiter, PublishInterceptor, BrokerListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LinkPlugin.class);
+    private static final KeySchema SCHEMA = KeySchema.of(LinkKeys.Config.class);
+    private static final long UPDATE_MILLIS = 100;
+    private static final long CHECK_MILLIS = 1000;
+    private static final long STOP_SECONDS = 5;
+
+    private volatile Table settings = SCHEMA.read(Map.of()).usable();
+
+    @SuppressWarnings("NullAway.Init")
+    private volatile Parts parts;
+
+    private record Parts(LinkContext context, Grants grants, RouteListener.Registration routes) {}
+
+    /** Has no links until it is configured. */
+    public LinkPlugin() {
+        super(LinkIds.PLUGIN, LinkKeys.Config.class);
+    }
+
+    @Override
+    protected void starting(BundleContext bundle) {
+        LocalFilters filters = new LocalFilters();
+        LinkContext context =
+                new LinkContext(runtime(), filters, thread(LinkIds.PLUGIN), thread(LinkIds.PLUGIN + "-retained"));
+        Grants grants = new Grants(context, bundle);
+        parts = new Parts(context, grants, runtime().watchRoutes(filters));
+        repeat(
+                context.thread(),
+                UPDATE_MILLIS,
+                () -> filters.update(System.nanoTime(), settings.number("max_filters")));
+        repeat(context.thread(), CHECK_MILLIS, grants::check);
+    }
+
+    private static ScheduledExecutorService thread(String name) {
+        return new ScheduledThreadPoolExecutor(
+                1, new DefaultThreadFactory(name, true), new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    private static void repeat(ScheduledExecutorService thread, long millis, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.error("Failed to update the links", e);
+            }
+        };
+        var unused = thread.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    protected List<Table> enabledBridges(Map<String, Object> properties) {
+        return LinkKeys.enabled(SCHEMA.read(properties).usable(), "links").stream()
+                .map(BridgeSettings::of)
+                .toList();
+    }
+
+    @Override
+    protected void configured(Table next) {
+        settings = next;
+        parts.grants.configure(LinkKeys.enabled(next, "grants"));
+    }
+
+    @Override
+    protected void stopped() {
+        LinkContext context = parts.context;
+        parts.routes.close();
+        context.sweeper().shutdownNow();
+        context.thread().execute(parts.grants::close);
+        context.thread().shutdown();
+        try {
+            if (!context.thread().awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("The thread of rmqtt-link has not ended within {} s", STOP_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    protected Link link(Site site) {
+        return new Dialer(parts.context, site);
+    }
+
+    @Override
+    protected List<Route> routes(Table bridge) {
+        return BridgeSettings.topics(bridge, false).stream()
+                .map(filter -> new Route(filter, false, 0, false))
+                .toList();
+    }
+
+    @Override
+    protected String pauseKey(Table bridge) {
+        return LinkKeys.enabled(settings, "links").stream()
+                .filter(link -> link.text("name").equals(bridge.text("name")))
+                .map(link -> link.path() + "paused")
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public Optional<AuthDecision.Deny> bars(ClientInfo client) {
+        return parts.grants.refusal(client);
+    }
+
+    @Override
+    public ClientLimits limits(ClientInfo client) {
+        return parts.grants.limits(client);
+    }
+
+    @Override
+    public void onEvent(BrokerEvent event) {
+        if (event instanceof BrokerEvent.ClientConnected connected) {
+            parts.grants.connected(connected.client());
+        }
+    }
+
+    @Override
+    public boolean concerns(String topic) {
+        return topic.startsWith(LinkIds.PREFIX);
+    }
+
+    @Override
+    public Interception onPublish(ClientInfo client, Message message) {
+        return concerns(message.topic())
+                ? Interception.refuse(ReasonCode.NOT_AUTHORIZED, "the topic is reserved for links")
+                : Interception.PROCEED;
+    }
+}

@@ -1,0 +1,46 @@
+package org.rmqtt.itest.bridge;
+
+import com.google.gson.JsonObject;
+import java.util.function.Predicate;
+import org.rmqtt.itest.fixture.Api;
+
+/** The settings and the state of {@code rmqtt-link}. A link's user has the link's name. */
+final class SiteLinks {
+
+    static final String PLUGIN = "rmqtt-link";
+
+    private SiteLinks() {}
+
+    /** The topics are TOML strings with commas between them. */
+    static String link(String name, int port, String in, String out) {
+        return "[[links]]\nserver = '127.0.0.1:" + port + "'\nreconnect_interval = '300ms'\n" + keys(name, in, out);
+    }
+
+    static String grant(String name, String in, String out) {
+        return "[[grants]]\n" + keys(name, in, out);
+    }
+
+    private static String keys(String name, String in, String out) {
+        return "name = '%s'\nusername = '%s'\nin = [%s]\nout = [%s]\n".formatted(name, name, in, out);
+    }
+
+    static JsonObject await(Api api, String name, Predicate<JsonObject> wanted) {
+        return Bridged.await(
+                        api,
+                        "/bridges/rmqtt-link/" + name,
+                        answer -> answer.status() == 200 && wanted.test(answer.object()))
+                .object();
+    }
+
+    static JsonObject await(Api api, String name, String field, Object value) {
+        return await(api, name, row -> row.get(field).getAsString().equals(value.toString()));
+    }
+
+    /** Waits until "Explain message routing" names a link, or does not. */
+    static void awaitRoute(Api api, String name, String topic, boolean crosses) {
+        Bridged.await(
+                api,
+                "/topics/explain?clientid=nobody&topic=" + topic,
+                answer -> answer.status() == 200 && answer.text().contains("link/" + name + "\"") == crosses);
+    }
+}
