@@ -87,7 +87,7 @@ final class AuthenticationChain {
                 return Refusal.of(deny.get());
             }
         }
-        return null;
+        return hooks.linkRefusal(client).map(Refusal::of).orElse(null);
     }
 
     /** The CONNECT that waits for the chain. */

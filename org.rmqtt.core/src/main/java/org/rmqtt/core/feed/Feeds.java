@@ -185,6 +185,8 @@ public final class Feeds {
 
     /** See {@code BrokerRuntime}. */
     public RouteListener.Registration watchRoutes(RouteStream stream) {
+        // its reader gets the same notice as a publisher before the node leaves its cluster
+        made.incrementAndGet();
         RouteWatch watch = new RouteWatch(env, routing, states, stream);
         begun.thenRun(watch::start);
         return watch;

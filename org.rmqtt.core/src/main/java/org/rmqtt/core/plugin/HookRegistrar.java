@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.ClientLimiter;
@@ -127,6 +128,15 @@ public final class HookRegistrar {
         if (framework.getState() != Bundle.STOPPING) {
             SystemEnvironment.INSTANCE.schedule(task, TimeUnit.SECONDS.toMillis(STAND_IN_SECONDS));
         }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addLinkGate(ServiceReference<LinkGate> reference, LinkGate service) {
+        hooks.linkGates().add(reference, service);
+    }
+
+    void removeLinkGate(ServiceReference<LinkGate> reference) {
+        hooks.linkGates().remove(reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -8,7 +8,10 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.rmqtt.api.link.LinkGate;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.AutoSubscriber;
@@ -17,6 +20,7 @@ import org.rmqtt.api.plugin.DeliveryInterceptor;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
+import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
@@ -33,6 +37,9 @@ import org.rmqtt.core.topic.DirectTopics;
 
 /** What plug-ins have hung into the broker. Reading costs one volatile read; any thread. */
 public final class Hooks {
+    private static final Optional<AuthDecision.Deny> NO_LINK_GATE = Optional.of(
+            new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, "rmqtt-link is not running on the server"));
+
     private final HookMonitor monitor;
     private final Ranked<Authenticator> authenticators;
     private final Ranked<Authorizer> authorizers;
@@ -43,6 +50,7 @@ public final class Hooks {
     private final Ranked<AutoSubscriber> autoSubscribers;
     private final Ranked<DeliveryInterceptor> deliveryInterceptors;
     private final Ranked<ClientLimiter> limiters;
+    private final Ranked<LinkGate> linkGates;
     private final Ranked<SharedSubscriptionStrategy> sharedStrategies;
     private final Ranked<TenantResolver> tenantResolvers;
     private final Map<String, Method> methods = new ConcurrentHashMap<>();
@@ -62,6 +70,7 @@ public final class Hooks {
         autoSubscribers = new Ranked<>(monitor, AutoSubscriber.class);
         deliveryInterceptors = new Ranked<>(monitor, DeliveryInterceptor.class);
         limiters = new Ranked<>(monitor, ClientLimiter.class);
+        linkGates = new Ranked<>(monitor, LinkGate.class);
         sharedStrategies = new Ranked<>(monitor, SharedSubscriptionStrategy.class);
         tenantResolvers = new Ranked<>(monitor, TenantResolver.class);
     }
@@ -140,6 +149,21 @@ public final class Hooks {
         return limiters;
     }
 
+    Ranked<LinkGate> linkGates() {
+        return linkGates;
+    }
+
+    /** Why a client may not have the client id of a link; empty if it may, or has another id. */
+    public Optional<AuthDecision.Deny> linkRefusal(ClientInfo client) {
+        if (!client.clientId().startsWith(LinkIds.PREFIX)) {
+            return Optional.empty();
+        }
+        Guarded<LinkGate>[] gates = linkGates.all();
+        return gates.length == 0
+                ? NO_LINK_GATE
+                : gates[0].call(gate -> gate.refusal(client).map(HookResults::decision), NO_LINK_GATE);
+    }
+
     /** The strategies for shared subscriptions. */
     public Ranked<SharedSubscriptionStrategy> sharedStrategies() {
         return sharedStrategies;
@@ -202,6 +226,14 @@ public final class Hooks {
     /** The limits that the limiters set for a client; null if one of them fails. */
     public ClientLimits limitsOf(ClientInfo client) {
         ClientLimits all = ClientLimits.NONE;
+        if (client.clientId().startsWith(LinkIds.PREFIX)) {
+            // the limits of an ordinary client would cut the link's queue
+            Guarded<LinkGate>[] gates = linkGates.all();
+            all = gates.length == 0 ? null : gates[0].callOrNull(gate -> Objects.requireNonNull(gate.limits(client)));
+            if (all == null) {
+                return null;
+            }
+        }
         for (Guarded<ClientLimiter> each : limiters.all()) {
             ClientLimits own = each.callOrNull(limiter -> Objects.requireNonNull(limiter.limits(client)));
             if (own == null) {
@@ -281,6 +313,7 @@ public final class Hooks {
                 | autoSubscribers.append(plugin)
                 | deliveryInterceptors.append(plugin)
                 | limiters.append(plugin)
+                | linkGates.append(plugin)
                 | sharedStrategies.append(plugin)
                 | tenantResolvers.append(plugin);
     }

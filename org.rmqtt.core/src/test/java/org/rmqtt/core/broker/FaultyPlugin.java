@@ -13,9 +13,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.backlog.MessageStore;
+import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.lease.QueueConsumer;
+import org.rmqtt.api.link.LinkGate;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -56,10 +59,12 @@ final class FaultyPlugin
                 EnhancedAuthenticator.Exchange,
                 FilterInterceptor,
                 Gatekeeper,
+                LinkGate,
                 MessageStore,
                 PublishInterceptor,
                 QueueConsumer.Delivery,
                 RetainStore,
+                RouteListener,
                 SharedSubscriptionStrategy,
                 TenantResolver {
     static final Message MESSAGE = TestClient.message("stored", "x", QoS.AT_LEAST_ONCE, 1);
@@ -168,7 +173,27 @@ final class FaultyPlugin
 
     @Override
     public ClientLimits limits(ClientInfo client) {
-        return at("ClientLimiter.limits", ClientLimits.NONE);
+        return at(LinkIds.isLink(client.clientId()) ? "LinkGate.limits" : "ClientLimiter.limits", ClientLimits.NONE);
+    }
+
+    @Override
+    public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
+        return at("LinkGate.refusal", Optional.empty());
+    }
+
+    @Override
+    public void reset(List<String> filters) {
+        at("RouteListener.reset", true);
+    }
+
+    @Override
+    public void added(String filter) {
+        at("RouteListener.added", true);
+    }
+
+    @Override
+    public void removed(String filter) {
+        at("RouteListener.removed", true);
     }
 
     @Override

@@ -108,6 +108,12 @@ final class HookMatrix {
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
             refuses("Gatekeeper.bars", HookScenarios::connect)
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
+            refuses("LinkGate.limits", HookScenarios::connectAsLink).invalid((Object) null),
+            refuses("LinkGate.refusal", HookScenarios::connectAsLink)
+                    .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
+            harmless("RouteListener.added", HookScenarios::watchRoutes, "SUCCESS [SUCCESS]"),
+            harmless("RouteListener.removed", HookScenarios::watchRoutes, "SUCCESS [SUCCESS]"),
+            harmless("RouteListener.reset", HookScenarios::watchRoutes, "SUCCESS [SUCCESS]"),
             row("MessageStore.count", HookScenarios::readGauge, "7", "0"),
             harmless("MessageStore.routed", HookScenarios::deliver, DELIVERED),
             harmless("MessageStore.received", HookScenarios::deliver, DELIVERED),

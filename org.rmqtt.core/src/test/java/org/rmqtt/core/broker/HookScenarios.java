@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.PluginMonitor;
+import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
@@ -95,6 +96,22 @@ final class HookScenarios implements AutoCloseable {
 
     Supplier<String> connect() {
         return reasonOf(request(new SteppedClient(node, 0), connectPacket(null, PropertySet.NONE)));
+    }
+
+    Supplier<String> connectAsLink() {
+        Connect connect =
+                new Connect(MqttVersion.V5, "$link/" + ++clients, true, 0, null, null, null, PropertySet.NONE);
+        return reasonOf(request(new SteppedClient(node, 0), connect));
+    }
+
+    Supplier<String> watchRoutes() {
+        node.broker.feeds().begin();
+        RouteListener.Registration routes = node.broker.runtime().watchRoutes(plugin);
+        SteppedClient client = connected(0);
+        ReasonCode subscribed = subscribe(client, "watched", QoS.AT_MOST_ONCE);
+        UnsubAck answer = (UnsubAck) request(client, new Unsubscribe(2, List.of("watched"), PropertySet.NONE));
+        routes.close();
+        return () -> subscribed + " " + answer.reasons();
     }
 
     Supplier<String> connectWithDeniedWill() {

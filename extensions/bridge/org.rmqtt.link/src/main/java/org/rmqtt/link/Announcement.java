@@ -37,6 +37,9 @@ final class Announcement {
     /** The filters that were added and not removed are the interest now. */
     static final char COMMIT = '.';
 
+    /** How many subscriptions the link's session has. It is the heartbeat. */
+    static final char COUNT = 'n';
+
     /** Why the link ends. */
     static final char ERROR = '!';
 
@@ -59,7 +62,7 @@ final class Announcement {
         }
     }
 
-    /** Sends a payload, which is a heartbeat if it has no items. */
+    /** Sends the items that were added. */
     void flush() {
         sender.accept((sequence++ + items.toString()).getBytes(UTF_8));
         items.setLength(0);

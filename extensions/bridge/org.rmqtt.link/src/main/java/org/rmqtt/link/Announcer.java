@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.ClientView;
@@ -38,7 +39,7 @@ final class Announcer {
     private final Set<String> justRemoved = new HashSet<>();
 
     private final Set<String> removed = new HashSet<>();
-    private long sentNanos;
+    private long checks;
     private boolean isClosed;
 
     /** The client ids are mounted. */
@@ -99,7 +100,7 @@ final class Announcer {
     }
 
     private void send(byte[] payload) {
-        sentNanos = System.nanoTime();
+
         Origin origin = new Origin(Origin.Kind.SYSTEM, context.runtime().nodeId(), LinkIds.PLUGIN, null, null);
         context.runtime()
                 .send(
@@ -131,10 +132,24 @@ final class Announcer {
             }
             removed.addAll(justRemoved);
             justRemoved.clear();
-            if (System.nanoTime() - sentNanos >= TimeUnit.SECONDS.toNanos(Announcement.HEARTBEAT_SECONDS)) {
-                out.flush();
+            if (++checks % Announcement.HEARTBEAT_SECONDS == 0) {
+                countSubscriptions().thenAcceptAsync(this::heartbeat, context.thread());
             }
         }
+    }
+
+    /** A session of this node knows its count, which saves a copy of its subscriptions. */
+    private CompletionStage<Integer> countSubscriptions() {
+        return context.runtime()
+                .client(sessionId)
+                .thenCompose(session -> session.isPresent()
+                        ? CompletableFuture.completedFuture(session.get().subscriptions())
+                        : context.runtime().subscriptions(sessionId).thenApply(List::size));
+    }
+
+    private void heartbeat(int subscriptions) {
+        out.add(Announcement.COUNT, List.of(Integer.toString(subscriptions)));
+        out.flush();
     }
 
     boolean isClosed() {

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.TopicFilter;
@@ -38,6 +39,7 @@ final class ControlSession implements SessionHandler {
 
     private final String clientId;
     private final Consumer<Set<String>> onInterest;
+    private final IntConsumer onCount;
     private final CompletableFuture<Greeting> greeting = new CompletableFuture<>();
     private final Set<String> offered = new HashSet<>();
     private final Set<String> subscribed = new HashSet<>();
@@ -47,8 +49,14 @@ final class ControlSession implements SessionHandler {
     private long bytes;
     private volatile long receivedNanos;
 
-    /** The consumer gets each complete interest of the server, and must not keep the set. */
-    ControlSession(String name, Consumer<Set<String>> onInterest) {
+    /**
+     * For one connection of a link.
+     *
+     * @param onInterest gets each complete interest of the server, and must not keep the set
+     * @param onCount gets the number of the session's subscriptions, with each heartbeat
+     */
+    ControlSession(String name, Consumer<Set<String>> onInterest, IntConsumer onCount) {
+        this.onCount = onCount;
         this.clientId = LinkIds.PREFIX + name + "/" + UUID.randomUUID();
         this.onInterest = onInterest;
     }
@@ -106,6 +114,7 @@ final class ControlSession implements SessionHandler {
             case Announcement.ADDED -> add(interest, text);
             case Announcement.REMOVED -> bytes -= interest.remove(text) ? weight(text) : 0;
             case Announcement.COMMIT -> commit();
+            case Announcement.COUNT -> onCount.accept(Integer.parseInt(text));
             case Announcement.ERROR -> throw new IOException("the server ended the link: " + text);
             default -> {}
         }

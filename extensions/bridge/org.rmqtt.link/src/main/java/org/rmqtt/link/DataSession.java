@@ -63,6 +63,13 @@ final class DataSession implements SessionHandler {
         }
     }
 
+    void counted(int count) {
+        RemoteSubscriptions current = subscriptions;
+        if (current != null) {
+            current.counted(count);
+        }
+    }
+
     String warning() {
         RemoteSubscriptions current = subscriptions;
         return current == null ? "" : current.warning();

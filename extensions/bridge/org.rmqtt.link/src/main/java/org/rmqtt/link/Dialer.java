@@ -37,8 +37,9 @@ final class Dialer implements Link {
         if (!obstacle.isEmpty()) {
             throw new IOException(obstacle);
         }
-        // first, because a server without the plug-in would cut the session's queue to the limits of an ordinary client
-        ControlSession announcements = new ControlSession(site.settings().text("name"), this::setServerInterest);
+        // first, so that no message goes to a server that has not granted the link
+        ControlSession announcements =
+                new ControlSession(site.settings().text("name"), this::setServerInterest, session::counted);
         Link connection = SessionHandler.link(site, announcements);
         control = new Control(announcements, connection);
         connection.open();

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
+import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.link.LinkIds;
@@ -35,12 +37,15 @@ final class Grants {
     private record Running(AcceptedLink link, ServiceRegistration<BridgeControl> registration) {}
 
     private final LinkContext context;
+    private final AccessControl access;
     private final BundleContext bundle;
     private final Map<String, Running> running = new HashMap<>();
     private volatile Map<String, Table> byName = Map.of();
+    private volatile String obstacle = "";
     private long scanNanos = System.nanoTime();
 
-    Grants(LinkContext context, BundleContext bundle) {
+    Grants(LinkContext context, AccessControl access, BundleContext bundle) {
+        this.access = access;
         this.context = context;
         this.bundle = bundle;
     }
@@ -54,7 +59,7 @@ final class Grants {
     private void apply(Map<String, Table> grants, String reasonOfRemoval) {
         for (String name : List.copyOf(running.keySet())) {
             if (!grants.containsKey(name)) {
-                Running removed = running.remove(name);
+                Running removed = Objects.requireNonNull(running.remove(name));
                 removed.link.close(reasonOfRemoval);
                 removed.registration.unregister();
             }
@@ -82,17 +87,16 @@ final class Grants {
 
     /** Reserves the client ids of links for their users. */
     public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
-        if (!client.clientId().startsWith(LinkIds.PREFIX)) {
-            return Optional.empty();
-        }
+
         Table grant = grantOf(client);
         if (grant == null) {
             return Optional.of(new AuthDecision.Deny(
                     ReasonCode.NOT_AUTHORIZED, "rmqtt-link has no grant with this link name and user name"));
         }
-        return grant.flag("paused")
-                ? Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, PAUSED))
-                : Optional.empty();
+        String reason = grant.flag("paused") ? PAUSED : obstacle;
+        return reason.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, reason));
     }
 
     /** The limits of a link's session. */
@@ -132,6 +136,24 @@ final class Grants {
             granted.link.announceTo(client.clientId());
         } else if (granted != null) {
             granted.link.locate(client.clientId());
+        }
+    }
+
+    /**
+     * Disconnects the links from a node that is about to leave its cluster, which gives 600 ms of notice. It would acknowledge messages that
+     * the cluster's subscribers never get, and take the links' queues along.
+     */
+    void checkNode() {
+        if (!running.isEmpty()) {
+            context.obstacle().thenAcceptAsync(this::setObstacle, context.thread());
+        }
+    }
+
+    private void setObstacle(String next) {
+        boolean isNew = !next.isEmpty() && obstacle.isEmpty();
+        obstacle = next;
+        if (isNew) {
+            access.disconnect(client -> LinkIds.isLink(client.clientId()), next);
         }
     }
 

@@ -8,14 +8,15 @@ import static org.rmqtt.bridge.settings.CommonKeys.MANY;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.MoreKeys;
-import org.rmqtt.api.config.MoreKeys.Key;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
@@ -28,7 +29,7 @@ public final class LinkKeys {
 
     private static final String NAME = "\\w[\\w.-]{0,63}";
     private static final String NAMES = "at most 64 letters, digits, dots, hyphens and underscores";
-    private static final String FILTER = "a topic filter without $share and without quotation marks";
+    private static final String FILTER = "a valid topic filter, without $share or quotation marks";
 
     private LinkKeys() {}
 
@@ -36,9 +37,9 @@ public final class LinkKeys {
             prefix = "links.#.",
             manual = "links.md#Keys of a link",
             keys = {
-                @Key(name = "enable", type = boolean.class, absent = "true"),
-                @Key(name = "name", required = true, takes = @Takes(pattern = NAME, expected = NAMES)),
-                @Key(
+                @MoreKeys.Key(name = "enable", type = boolean.class, absent = "true"),
+                @MoreKeys.Key(name = "name", required = true, takes = @Takes(pattern = NAME, expected = NAMES)),
+                @MoreKeys.Key(
                         name = "server",
                         required = true,
                         takes =
@@ -46,48 +47,57 @@ public final class LinkKeys {
                                         check = Server.class,
                                         expected =
                                                 "an address such as tcp://host:1883, tls://host:8883 or wss://host/mqtt")),
-                @Key(name = "username"),
-                @Key(name = "password"),
-                @Key(
+                @MoreKeys.Key(name = "username"),
+                @MoreKeys.Key(name = "password"),
+                @MoreKeys.Key(
                         name = "in",
                         type = String[].class,
                         takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
-                @Key(
+                @MoreKeys.Key(
                         name = "out",
                         type = String[].class,
                         takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
-                @Key(name = "paused", type = boolean.class, absent = "false"),
-                @Key(name = "root_cert"),
-                @Key(name = "public_roots", type = boolean.class, absent = "true"),
-                @Key(name = "client_cert"),
-                @Key(name = "client_key"),
-                @Key(name = "client_key_password"),
-                @Key(name = "keepalive", absent = "30s", takes = @Takes(value = DURATION, from = "1s", to = "65535s")),
-                @Key(
+                @MoreKeys.Key(name = "paused", type = boolean.class, absent = "false"),
+                @MoreKeys.Key(name = "root_cert"),
+                @MoreKeys.Key(name = "public_roots", type = boolean.class, absent = "true"),
+                @MoreKeys.Key(name = "client_cert"),
+                @MoreKeys.Key(name = "client_key"),
+                @MoreKeys.Key(name = "client_key_password"),
+                @MoreKeys.Key(
+                        name = "keepalive",
+                        absent = "30s",
+                        takes = @Takes(value = DURATION, from = "1s", to = "65535s")),
+                @MoreKeys.Key(
                         name = "connect_timeout",
                         absent = "20s",
                         takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
-                @Key(name = "timeout", absent = "15s", takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
-                @Key(
+                @MoreKeys.Key(
+                        name = "timeout",
+                        absent = "15s",
+                        takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
+                @MoreKeys.Key(
                         name = "reconnect_interval",
                         absent = "5s",
                         takes = @Takes(value = DURATION, from = "10ms", to = "1h")),
-                @Key(
+                @MoreKeys.Key(
                         name = "max_inflight",
                         type = int.class,
                         absent = "1024",
                         takes = @Takes(from = "1", to = "32768")),
-                @Key(
+                @MoreKeys.Key(
                         name = "queue.max_messages",
                         type = int.class,
                         absent = "1000000",
                         takes = @Takes(from = "1", to = MANY)),
-                @Key(
+                @MoreKeys.Key(
                         name = "queue.max_size",
                         absent = "1GB",
                         takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
-                @Key(name = "queue.max_age", absent = "7d", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
-                @Key(
+                @MoreKeys.Key(
+                        name = "queue.max_age",
+                        absent = "7d",
+                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
+                @MoreKeys.Key(
                         name = "queue.when_full",
                         absent = "drop_oldest",
                         takes = @Takes(words = {"drop_oldest", "reject"}))
@@ -98,25 +108,36 @@ public final class LinkKeys {
             prefix = "grants.#.",
             manual = "links.md#Keys of a grant",
             keys = {
-                @Key(name = "enable", type = boolean.class, absent = "true"),
-                @Key(name = "name", required = true, takes = @Takes(pattern = NAME, expected = NAMES)),
-                @Key(name = "username", required = true),
-                @Key(
+                @MoreKeys.Key(name = "enable", type = boolean.class, absent = "true"),
+                @MoreKeys.Key(name = "name", required = true, takes = @Takes(pattern = NAME, expected = NAMES)),
+                @MoreKeys.Key(
+                        name = "username",
+                        required = true,
+                        description = "The only user who may connect as this link."),
+                @MoreKeys.Key(
                         name = "in",
                         type = String[].class,
                         takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
-                @Key(
+                @MoreKeys.Key(
                         name = "out",
                         type = String[].class,
                         takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
-                @Key(name = "paused", type = boolean.class, absent = "false"),
-                @Key(name = "max_inflight", type = int.class, absent = "256", takes = @Takes(from = "1", to = "32768")),
-                @Key(
+                @MoreKeys.Key(name = "paused", type = boolean.class, absent = "false"),
+                @MoreKeys.Key(
+                        name = "max_inflight",
+                        type = int.class,
+                        absent = "256",
+                        description = "The in-flight window in each direction.",
+                        takes = @Takes(from = "1", to = "32768")),
+                @MoreKeys.Key(
                         name = "queue.max_messages",
                         type = int.class,
                         absent = "1000000",
                         takes = @Takes(from = "1", to = MANY)),
-                @Key(name = "queue.max_age", absent = "7d", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS))
+                @MoreKeys.Key(
+                        name = "queue.max_age",
+                        absent = "7d",
+                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS))
             })
     interface Grants {}
 
@@ -127,7 +148,7 @@ public final class LinkKeys {
             checks = Check.class,
             manual = "links.md#Filters",
             keys =
-                    @Key(
+                    @MoreKeys.Key(
                             name = "max_filters",
                             type = int.class,
                             absent = "10000",
@@ -178,6 +199,18 @@ public final class LinkKeys {
                 }
             }
             return findings;
+        }
+
+        @Override
+        public List<Finding> checkStart(Table settings, Map<String, Object> node) {
+            String plugins = Arrays.deepToString(new Object[] {node.get("plugins.default_startups")});
+            return enabled(settings, "grants").isEmpty() || plugins.contains("rmqtt-auth-")
+                    ? List.of()
+                    : List.of(
+                            new Finding(
+                                    "grants.0",
+                                    Finding.Kind.WARNING,
+                                    "no rmqtt-auth plug-in is started: unless user names come from client certificates, any client can claim the user name of a grant"));
         }
 
         @Override

@@ -11,15 +11,17 @@ import java.util.concurrent.TimeUnit;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.api.plugin.ClientLimiter;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.PublishInterceptor;
@@ -27,7 +29,6 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
-import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Route;
@@ -38,19 +39,12 @@ import org.slf4j.LoggerFactory;
 /** {@code rmqtt-link}: runs each link that this side dials as a bridge, and accepts those that it grants. */
 @Component(
         name = "org.rmqtt.link",
-        service = {
-            Readiness.class,
-            PluginFigures.class,
-            Gatekeeper.class,
-            ClientLimiter.class,
-            PublishInterceptor.class,
-            BrokerListener.class
+        service = {Readiness.class, PluginFigures.class, LinkGate.class, PublishInterceptor.class, BrokerListener.class
         },
         property = BrokerListener.TYPES + "=ClientConnected",
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class LinkPlugin extends BridgePlugin
-        implements Gatekeeper, ClientLimiter, PublishInterceptor, BrokerListener {
+public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishInterceptor, BrokerListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkPlugin.class);
     private static final KeySchema SCHEMA = KeySchema.of(LinkKeys.Config.class);
@@ -62,6 +56,10 @@ public final class LinkPlugin extends BridgePlugin
 
     @SuppressWarnings("NullAway.Init")
     private volatile Parts parts;
+
+    @Reference
+    @SuppressWarnings("NullAway.Init")
+    private AccessControl access;
 
     private record Parts(LinkContext context, Grants grants, RouteListener.Registration routes) {}
 
@@ -75,12 +73,13 @@ public final class LinkPlugin extends BridgePlugin
         LocalFilters filters = new LocalFilters();
         LinkContext context =
                 new LinkContext(runtime(), filters, thread(LinkIds.PLUGIN), thread(LinkIds.PLUGIN + "-retained"));
-        Grants grants = new Grants(context, bundle);
+        Grants grants = new Grants(context, access, bundle);
         parts = new Parts(context, grants, runtime().watchRoutes(filters));
         repeat(
                 context.thread(),
                 UPDATE_MILLIS,
                 () -> filters.update(System.nanoTime(), settings.number("max_filters")));
+        repeat(context.thread(), UPDATE_MILLIS, grants::checkNode);
         repeat(context.thread(), CHECK_MILLIS, grants::check);
     }
 
@@ -151,7 +150,7 @@ public final class LinkPlugin extends BridgePlugin
     }
 
     @Override
-    public Optional<AuthDecision.Deny> bars(ClientInfo client) {
+    public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
         return parts.grants.refusal(client);
     }
 

@@ -46,6 +46,10 @@ final class RemoteSubscriptions {
     private final Map<String, Integer> refused = new HashMap<>();
     private @Nullable FilterSet wanted;
     private boolean hasResponse;
+
+    /** The smallest size of {@link #held} since the server's last count. */
+    private int minHeld;
+
     private long retryNanos;
     private volatile @Nullable FilterSet possible;
     private volatile String warning = "";
@@ -55,6 +59,7 @@ final class RemoteSubscriptions {
         this.server = server;
         this.held = new HashSet<>(held);
         this.onRemoved = onRemoved;
+        this.minHeld = held.size();
     }
 
     /** All filters that the session may have; null before the first call of {@link #reconcile}. */
@@ -122,8 +127,8 @@ final class RemoteSubscriptions {
                 .filter(filter -> !interest.filters().contains(filter) && !unconfirmed.covers(filter))
                 .toList();
         send(obsolete, (packetId, filters) -> {
-            filters.forEach(held::remove);
-            filters.forEach(requested::remove);
+            filters.forEach(this::forget);
+
             server.unsubscribe(packetId, filters);
         });
     }
@@ -150,13 +155,28 @@ final class RemoteSubscriptions {
             String filter = filters.get(i);
             int code = i < codes.size() ? codes.get(i) & 0xFF : ReasonCode.UNSPECIFIED_ERROR.value();
             if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
-                requested.remove(filter);
+                forget(filter);
                 refused.put(filter, code);
             } else if (requested.contains(filter)) {
                 held.add(filter);
                 refused.remove(filter);
             }
         }
+    }
+
+    private void forget(String filter) {
+        held.remove(filter);
+        requested.remove(filter);
+        minHeld = Math.min(minHeld, held.size());
+    }
+
+    /** Subscribes to everything again if the session has lost a subscription, which a change of the access rules does without notice. */
+    synchronized void counted(int subscriptions) {
+        if (subscriptions < minHeld) {
+            requested.clear();
+            hasResponse = true;
+        }
+        minHeld = held.size();
     }
 
     synchronized void unsubscribed(int packetId) {

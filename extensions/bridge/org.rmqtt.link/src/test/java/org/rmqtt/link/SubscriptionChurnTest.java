@@ -200,6 +200,24 @@ class SubscriptionChurnTest implements RemoteSubscriptions.Server {
         assertThat(client.warning()).isEmpty();
     }
 
+    @Test
+    void aRevokedSubscriptionIsReportedAndRestored() {
+        filters.reset(List.of("a/b", "a/c"));
+        settle(0);
+        client.counted(remote.size());
+        tick(0);
+        assertThat(requests).isEmpty();
+
+        forbidden.add("a/b");
+        remote.remove("a/b");
+        client.counted(remote.size());
+        settle(0);
+        assertThat(client.warning()).contains("a/b");
+        forbidden.clear();
+        settle(5 * SECOND);
+        assertThat(remote).containsExactlyInAnyOrder("a/b", "a/c");
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void aFilterSetCoversWhatOneOfItsFiltersCovers(int seed) {

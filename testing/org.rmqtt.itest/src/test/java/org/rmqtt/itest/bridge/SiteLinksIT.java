@@ -248,7 +248,7 @@ class SiteLinksIT {
 
         assertThat(b.api.call("PUT", "/plugins/1/rmqtt-link/unload", null).status())
                 .isEqualTo(200);
-        await(a.api, "ab", "state", "down");
+        await(a.api, "ab", row -> row.get("last_error").getAsString().contains("rmqtt-link is not running"));
         exchange(400, 1600, () -> {});
         b.process.close();
         a.process.close();

@@ -1,0 +1,21 @@
+package org.rmqtt.api.link;
+
+import java.util.Optional;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
+
+/**
+ * Admits the clients whose local id begins with {@link LinkIds#PREFIX}. Without this service they are refused, and no other client depends
+ * on it. Called on the connection's loop: it must be quick and must not block.
+ */
+@ConsumerType
+public interface LinkGate {
+
+    /** Why a client may not connect; empty if it may. It is asked when gatekeepers are. */
+    Optional<AuthDecision.Deny> refusal(ClientInfo client);
+
+    /** The limits of an authenticated client, which take precedence over those of client limiters. */
+    ClientLimits limits(ClientInfo client);
+}
