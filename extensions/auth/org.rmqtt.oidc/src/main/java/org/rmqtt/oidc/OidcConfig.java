@@ -50,17 +50,17 @@ public @interface OidcConfig {
     String groups__claim() default "groups";
 
     @AttributeDefinition(name = "Groups that may read", description = "The groups that get the scope `read`.")
-    @Takes
+    @Takes(Takes.Form.CHOICES)
     String[] groups_read() default {};
 
     @AttributeDefinition(name = "Groups that may operate", description = "The groups that get the scope `operate`.")
-    @Takes
+    @Takes(Takes.Form.CHOICES)
     String[] groups_operate() default {};
 
     @AttributeDefinition(
             name = "Groups that may administer",
             description = "The groups that get the scope `administer`.")
-    @Takes
+    @Takes(Takes.Form.CHOICES)
     String[] groups_administer() default {};
 
     @AttributeDefinition(

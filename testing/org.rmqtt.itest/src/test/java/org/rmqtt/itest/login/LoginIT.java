@@ -281,6 +281,17 @@ class LoginIT {
     }
 
     @Test
+    void aGroupNameIsNotSplitAtItsSpaces() throws Exception {
+        configure(provider, Map.of("groups.administer", "Platform Admins"));
+
+        provider.edit = (name, fields) -> fields.put("groups", List.of("Admins", "support"));
+        assertThat(singleSignOn(provider)).isEqualTo(COLLEAGUE);
+        provider.edit = (name, fields) -> fields.put("groups", List.of("Platform Admins"));
+        assertThat(singleSignOn(provider)).isEqualTo("colleague (oidc): administer");
+        configure(provider, Map.of());
+    }
+
+    @Test
     void aForgedTokenIsRefused() throws Exception {
         provider.forges = true;
 
