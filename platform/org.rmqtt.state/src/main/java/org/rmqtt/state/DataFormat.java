@@ -50,6 +50,14 @@ public enum DataFormat {
     BRIDGE_QUEUES(BrokerState.KEEPS_INBOXES, "9149ae43", "bridge/Envelope"),
     BANS(BrokerState.KEEPS_INBOXES, "2c061d38", "BanFile"),
     TOKENS_AUDIT_LOG_AND_ALARMS(BrokerState.KEEPS_INBOXES, "be72cd4e", "http/Tokens", "RecentRows"),
+    ACCOUNTS_AND_LOGINS(
+            BrokerState.KEEPS_INBOXES,
+            "99d5f272",
+            "login/Account",
+            "login/Accounts",
+            "login/Login",
+            "login/LoginStore",
+            "login/Replication"),
     CLUSTER_CONFIGURATION(BrokerState.SHARES_SETTINGS, "a7d96eb7", "cluster/Applier", "ClusterConfigSync"),
     NODE_ID_AND_DISCOVERY(
             BrokerState.SHARES_SETTINGS, "e1a752f4", "AutomaticNodeId", "DiscoveryFile", "discovery/Announcement"),
