@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
-import org.rmqtt.api.tls.ClientTls;
+import org.rmqtt.api.tls.FileChecks;
 
 /** Finds the settings with which nobody could sign in, without asking the provider. */
 final class OidcCheck implements SettingsCheck {
@@ -28,7 +28,7 @@ final class OidcCheck implements SettingsCheck {
                 .allMatch(key -> settings.texts(key).isEmpty())) {
             found.add(Finding.invalid("groups.read", OidcSettings.NO_GROUPS));
         }
-        found.addAll(Finding.ofParser("tls.ca", () -> ClientTls.context(files.apply(settings.text("tls.ca")), null)));
+        found.addAll(new FileChecks(settings, files).authorities("tls.ca").findings());
         return found;
     }
 }
