@@ -16,6 +16,7 @@ import org.rmqtt.api.security.Network;
 record Rule(Ban.Kind kind, int maxCount, Duration window, Duration banTime, Predicate<ClientInfo> exempt) {
     /** The rules whose tables are present, in the order in which they are applied. */
     static List<Rule> all(Table settings) {
+        List<Network> networks = exemptNetworks(settings);
         return Stream.of(Ban.Kind.values())
                 .filter(kind ->
                         settings.flag("enable") && !settings.below(table(kind)).isEmpty())
@@ -24,7 +25,7 @@ record Rule(Ban.Kind kind, int maxCount, Duration window, Duration banTime, Pred
                         settings.number(table(kind) + ".max_count"),
                         settings.duration(table(kind) + ".window_time"),
                         settings.duration(table(kind) + ".ban_time"),
-                        exempt(kind, settings)))
+                        exempt(kind, settings, networks)))
                 .toList();
     }
 
@@ -32,9 +33,8 @@ record Rule(Ban.Kind kind, int maxCount, Duration window, Duration banTime, Pred
         return "by_" + FlappingBans.dimension(kind);
     }
 
-    private static Predicate<ClientInfo> exempt(Ban.Kind kind, Table settings) {
+    private static Predicate<ClientInfo> exempt(Ban.Kind kind, Table settings, List<Network> networks) {
         if (kind == Ban.Kind.IPADDR) {
-            List<Network> networks = exemptNetworks(settings);
             return client -> networks.stream().anyMatch(network -> network.contains(client.address()));
         }
         Set<String> names = Set.copyOf(settings.texts("allow_" + kind.word() + "s"));
