@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -27,6 +28,7 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
 /** Three brokers in a full mesh: a dials b through a proxy and dials c, and b dials c. Each test has its own topics. */
+@Tag("long")
 @Execution(ExecutionMode.SAME_THREAD)
 class SiteLinksIT {
 
