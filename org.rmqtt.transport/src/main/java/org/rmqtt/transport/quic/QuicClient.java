@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,7 +65,9 @@ final class QuicClient extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         LOG.debug("QUIC connection from {} failed: {}", link.remoteAddress(), cause.toString());
-        String reason = Objects.requireNonNullElse(HandshakeFailure.reason(cause), String.valueOf(cause.getMessage()));
+        String known = HandshakeFailure.reason(cause);
+        // the general reason quotes the innermost cause, which in QUIC names neither the alert nor its origin
+        String reason = known == null || known.startsWith(HandshakeFailure.GENERAL) ? cause.getMessage() : known;
         handshake.completeExceptionally(new IOException("QUIC handshake failed: " + reason));
         close();
     }

@@ -14,6 +14,9 @@ import javax.net.ssl.SSLException;
 
 /** Why a TLS handshake failed, in plain words. The names are those of BoringSSL and of the JDK. Stateless. */
 public final class HandshakeFailure {
+    /** What a reason begins with if the failure is not a known one. */
+    public static final String GENERAL = "TLS handshake failed: ";
+
     private static final Map<String, String> REASONS = Map.ofEntries(
             Map.entry("alert_unknown_ca", "the client does not trust the CA of this listener's certificate"),
             Map.entry("alert: unknown_ca", "the client does not trust the CA of this listener's certificate"),
@@ -66,7 +69,7 @@ public final class HandshakeFailure {
                 && !String.valueOf(deepest.getMessage()).contains("unable to find valid")) {
             return "the client certificate is invalid: " + deepest.getMessage();
         }
-        return general != null || isGone(failure) ? general : "TLS handshake failed: " + deepest.getMessage();
+        return general != null || isGone(failure) ? general : GENERAL + deepest.getMessage();
     }
 
     /** With BoringSSL, the trust manager's verdict may be a suppressed exception. */
