@@ -72,6 +72,8 @@ final class Brokers {
                                     "rmqtt-bridge-egress-sql",
                                     "")));
                 case "rmqtt-queue", "rmqtt-queue-512m" -> brokers.add(rmqtt(name, port, QueueWorkloads.PLUGINS));
+                case "rmqtt-link-512m" ->
+                    brokers.add(rmqtt(name, port, Map.of("rmqtt-link", "", "rmqtt-bridge-egress-mqtt", "")));
                 case "rmqtt-rewrite" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-topic-rewrite", rewrites())));
                 case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
                 case "rmqtt-tls", "rmqtt-small", "rmqtt-cold", "rmqtt-new", "rmqtt-transports" ->

@@ -50,7 +50,8 @@ public final class Compare implements Callable<Integer> {
             split = ",",
             defaultValue =
                     "rmqtt,rmqtt-small,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk,"
-                            + "rmqtt-tls,mosquitto-tls,hivemq-tls,rmqtt-cold,rmqtt-new,rmqtt-transports,rmqtt-queue,rmqtt-queue-512m",
+                            + "rmqtt-tls,mosquitto-tls,hivemq-tls,rmqtt-cold,rmqtt-new,rmqtt-transports,rmqtt-queue,rmqtt-queue-512m,"
+                            + "rmqtt-link-512m",
             description =
                     "Brokers to compare (default: ${DEFAULT-VALUE}). Also available: rmqtt-equipped, with access rules and a bridge")
     private List<String> peers;

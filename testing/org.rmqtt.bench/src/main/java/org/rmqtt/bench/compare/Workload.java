@@ -39,6 +39,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static final List<String> REAL = ALL.subList(0, ALL.size() - 1);
     private static final List<String> SECURE = List.of("rmqtt-tls", "mosquitto-tls", "hivemq-tls");
     private static final List<String> BRIDGING = List.of("rmqtt-bridge");
+    private static final List<String> LINKING = List.of("rmqtt-link-512m");
     private static final List<String> RULED = List.of("rmqtt", "rmqtt-acl");
     private static final List<String> KEEPING = List.of("rmqtt", "rmqtt-ram", "hivemq-disk");
 
@@ -99,6 +100,9 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         new Workload("bridge-kafka", false, BRIDGING, BridgeWorkloads::kafka),
                         new Workload("sql", false, BRIDGING, SqlWorkload::run),
                         new Workload("bridge-dead", false, BRIDGING, BridgeWorkloads::dead),
+                        new Workload("link", false, LINKING, LinkWorkloads::throughput),
+                        new Workload("link-interest", true, LINKING, LinkWorkloads::interest),
+                        new Workload("link-hub", true, LINKING, LinkWorkloads::hub),
                         new Workload("queue-single", false, List.of("rmqtt-queue"), QueueWorkloads::single),
                         new Workload("queue-cluster", false, List.of("rmqtt-queue"), QueueWorkloads::cluster),
                         new Workload("queue-backlog", true, List.of("rmqtt-queue-512m"), QueueWorkloads::backlog),
