@@ -34,6 +34,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("set-listener-default", 1, any -> true, true, SettingSteps::setListenerDefault),
             new Step("init", 1, any -> true, false, SettingSteps::init),
             new Step("retry-dead-letters", 1, any -> true, true, DeadLetterStep::run),
+            new Step("link-site", 1, any -> true, true, SiteLinkStep::run),
             new Step("replace-consumer", 2, any -> true, true, QueueSteps::replaceConsumer),
             new Step("reconfigure-queue", 3, any -> true, false, QueueSteps::reconfigure),
             new Step("restart-queue-plugin", 2, any -> true, true, QueueSteps::restartPlugin),
