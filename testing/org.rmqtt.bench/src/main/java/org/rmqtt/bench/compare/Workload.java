@@ -100,7 +100,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         new Workload("bridge-kafka", false, BRIDGING, BridgeWorkloads::kafka),
                         new Workload("sql", false, BRIDGING, SqlWorkload::run),
                         new Workload("bridge-dead", false, BRIDGING, BridgeWorkloads::dead),
-                        new Workload("link", false, LINKING, LinkWorkloads::throughput),
+                        new Workload("link-bridge", false, LINKING, LinkWorkloads::throughput),
                         new Workload("link-interest", true, LINKING, LinkWorkloads::interest),
                         new Workload("link-hub", true, LINKING, LinkWorkloads::hub),
                         new Workload("queue-single", false, List.of("rmqtt-queue"), QueueWorkloads::single),
