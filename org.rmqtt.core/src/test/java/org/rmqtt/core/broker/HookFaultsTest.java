@@ -62,6 +62,7 @@ class HookFaultsTest {
             "BridgeTester",
             "ConfigScope",
             "Drainable",
+            "IdentityProvider",
             "Owner",
             "PeerListener",
             "PluginFigures",
