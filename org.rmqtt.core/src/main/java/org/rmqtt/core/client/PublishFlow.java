@@ -3,6 +3,7 @@ package org.rmqtt.core.client;
 import java.util.Objects;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -302,12 +303,16 @@ final class PublishFlow {
         }
         context.counters().add(Counter.PUBLISH_AUTH_ERROR);
         client.denied(request, permission);
+        // a link carries other clients' messages: it sets a denied one aside, and retries one that could not be checked
+        boolean disconnects = LinkIds.isLink(session.clientId())
+                ? !permission.isCertain()
+                : permission.verdict().disconnect();
         refuse(
                 incoming,
                 new Interception.Refuse(
                         ReasonCode.NOT_AUTHORIZED,
                         permission.explained("not authorized to publish to this topic"),
-                        permission.verdict().disconnect()));
+                        disconnects));
     }
 
     // ---- admission

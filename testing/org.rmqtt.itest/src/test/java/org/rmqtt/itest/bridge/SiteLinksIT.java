@@ -59,6 +59,10 @@ class SiteLinksIT {
                 .key("listener.tcp.acme.addr", "'127.0.0.1:" + tenantPort + "'")
                 .key("listener.tcp.acme.allow_anonymous", "true")
                 .plugin(
+                        "rmqtt-acl",
+                        "rules = [['deny', {user = 'ac'}, 'publish', ['t/jobs/denied']], ['allow', 'all']]")
+                .plugin("rmqtt-queue", "[[queues]]\nname = 'jobs'\ntopic_filter = 't/jobs/+'")
+                .plugin(
                         "rmqtt-tenants",
                         "allow_without_tenant = true\n[[tenants]]\nname = 'acme'\nlisteners = ['tcp.acme']")
                 .plugin(
@@ -305,6 +309,24 @@ class SiteLinksIT {
             member.publish("own/down", 1, "inside");
             assertThat(site.take().text()).isEqualTo("inside");
             await(c.api, "acme", "state", "connected");
+        }
+    }
+
+    @Test
+    void aWorkQueueSubscribesAndADeniedMessageDoesNotBreakTheLink() throws Exception {
+        awaitRoute(a.api, "ac", "t/jobs/allowed", true);
+        try (Peer publisher = connect(a, "publisher");
+                Peer worker = connect(c, "worker")) {
+            publisher.publish("t/jobs/denied", 1, "denied");
+            publisher.publish("t/jobs/allowed", 1, "allowed");
+            // a disconnect would leave the link without the reason
+            assertThat(Bridged.await(a.api, "/bridges/rmqtt-link/ac/dead-letters", answer -> answer.text()
+                                    .contains("t/jobs/denied"))
+                            .text())
+                    .contains("not authorized to publish");
+
+            worker.subscribe("$share/$queue:jobs/#", 1);
+            assertThat(worker.take().text()).isEqualTo("allowed");
         }
     }
 
