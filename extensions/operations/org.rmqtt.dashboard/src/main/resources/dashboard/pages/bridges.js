@@ -23,7 +23,7 @@ function buttons(row) {
     may("administer") && Boolean(kindOf(row.plugin)) && button("Edit", () => editBridge(row, path)),
     button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
     button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
-    row.queue_messages > 0 && backlogLink({ plugin: row.plugin, name: row.name }),
+    row.queue_messages > 0 && backlogLink(row.sent === undefined ? { id: "$link/" + row.name } : { plugin: row.plugin, name: row.name }),
     row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
     row.queue_messages > 0 && row.sent !== undefined && skipButton(path),
     may("administer") && row.queue_messages > 0 && risky("Purge the queue", question, () => call("DELETE", path + "/queue")),
