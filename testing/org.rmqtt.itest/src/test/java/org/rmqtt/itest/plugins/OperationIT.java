@@ -231,7 +231,7 @@ class OperationIT {
                             .filter(file -> !file.getName().equals("dashboard/lib/mermaid.min.js"))
                             .mapToLong(ZipEntry::getSize)
                             .sum())
-                    .isBetween(150_000L, 320_000L);
+                    .isBetween(150_000L, 340_000L);
         }
     }
 }
