@@ -35,6 +35,10 @@ record AcmeSettings(
         if (config.file().isBlank()) {
             throw settings.bad("file", config.file(), "it must be a file name");
         }
+        if (config.directory().matches("(?s).*[@?#].*")) {
+            // the URL appears in logs and alarms
+            throw settings.bad("directory", "...", "it must not have credentials, a query or a fragment");
+        }
         return new AcmeSettings(
                 hosts,
                 settings.read("directory", config.directory(), () -> URI.create(config.directory())),

@@ -246,6 +246,13 @@ class RenewerTest {
     }
 
     @Test
+    void aDirectoryWithCredentialsIsRejectedWithoutQuotingThem() {
+        assertThatThrownBy(() -> AcmeSettings.of(Map.of("directory", "https://u:hush@127.0.0.1:1/?k=hush")))
+                .hasMessageContaining("directory")
+                .hasMessageNotContaining("hush");
+    }
+
+    @Test
     void hostsRequireTheTerms() {
         assertThatThrownBy(() -> AcmeSettings.of(Map.of("hosts", "a", "directory", "https://127.0.0.1:1/")))
                 .hasMessageContaining("accept_terms");

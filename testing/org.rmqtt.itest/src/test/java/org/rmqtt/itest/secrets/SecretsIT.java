@@ -42,7 +42,7 @@ class SecretsIT {
 
     /** They accept no credentials. Invalid values test them. */
     private static final String WITHOUT_CREDENTIALS =
-            "rmqtt-auth-ldap url|rmqtt-opentelemetry endpoint|rmqtt-bridge-\\w+-(kafka|pulsar|reductstore) bridges.#.servers";
+            "rmqtt-acme directory|rmqtt-auth-ldap url|rmqtt-opentelemetry endpoint|rmqtt-bridge-\\w+-(kafka|pulsar|reductstore) bridges.#.servers";
 
     @TempDir
     static Path directory;
@@ -179,7 +179,7 @@ class SecretsIT {
         for (String plugin : declaringPlugins()) {
             for (DeclaredKey key : catalog.of(plugin).schema().declared()) {
                 if (CredentialPlaces.mayHoldCredential(key)
-                        && key.name().matches(".*(urls?|servers?|endpoint|jwks)")
+                        && key.name().matches(".*(urls?|servers?|endpoint|jwks|directory)")
                         && !key.name().contains("\\")) {
                     rejectUrl(plugin, key);
                 }
