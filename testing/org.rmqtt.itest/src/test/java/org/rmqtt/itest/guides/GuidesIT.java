@@ -43,6 +43,7 @@ class GuidesIT {
     private static final List<List<String>> CHECKED = List.of(
             List.of(
                     "bridges",
+                    "links",
                     "databases",
                     "expressions",
                     "monitoring",
@@ -91,6 +92,11 @@ class GuidesIT {
                         "127.0.0.1:" + httpPort,
                         "0.0.0.0:9443",
                         "127.0.0.1:" + quicPort,
+                        // both sides of the link end up in one file
+                        "[[links]]\nname = \"plant\"",
+                        "[[links]]\nname = \"other\"",
+                        "${ENV:LINK_PASSWORD}",
+                        "change-me",
                         "${ENV:DB_PASSWORD}",
                         "change-me"));
     }
