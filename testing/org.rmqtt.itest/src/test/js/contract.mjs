@@ -7,7 +7,7 @@ const closed = (key, value) => (value?.type === "object" && value.properties ? {
 const { paths, components } = JSON.parse(await (await fetch(url + "/dashboard/openapi.json")).text(), closed);
 const ajv = new Ajv({ strict: false, validateFormats: false });
 
-const values = { id: 1, clientid: "typed", topic: "a/b", plugin: "rmqtt-sys-topic", name: "far", username: "ada", kind: "clientid", value: "eve", version: 1, listener: "tcp.external", bundle: "org.example" };
+const values = { id: 1, clientid: "typed", topic: "a/b", plugin: "rmqtt-sys-topic", name: "far", username: "ada", kind: "clientid", value: "eve", dimension: "clientid", key: "eve", version: 1, listener: "tcp.external", bundle: "org.example" };
 const bodies = {
   start_trace: { topic: "#" },
   subscribe: { clientid: "typed", topics: "a/#,b,c/#/d" },
@@ -30,7 +30,7 @@ const bodies = {
   start_rebalancing: { node_id: 1 },
   give_up_nodes: { nodes: [2] },
 };
-const refused = /kick_client|end_logins|set_leader|cluster_node|give_up|roll_back|delete_queue|delete_bridge|delete_listener|_jar$/;
+const refused = /kick_client|unban_flapping|end_logins|set_leader|cluster_node|give_up|roll_back|delete_queue|delete_bridge|delete_listener|_jar$/;
 const faults = [];
 
 function check(name, schema, value) {

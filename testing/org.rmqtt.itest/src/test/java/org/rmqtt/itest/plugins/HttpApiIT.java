@@ -73,6 +73,8 @@ class HttpApiIT {
                 String query = Map.of(
                                 "/sessions/errors",
                                 "?clientid=x",
+                                "/sessions/messages",
+                                "?clientid=x",
                                 "/topics/explain",
                                 "?clientid=x&topic=t",
                                 "/delayed_publishs/detail",
@@ -81,7 +83,8 @@ class HttpApiIT {
                 assertThat(api.get(filled + query).status())
                         .as(filled)
                         .isIn(
-                                path.matches(".*\\{(\\*clientid|plugin|trace)}.*|/queues/.*|.*/detail")
+                                path.matches(
+                                                ".*\\{(\\*clientid|plugin|trace)}.*|/queues/.*|.*/detail|/sessions/messages")
                                         ? List.of(404, 200)
                                         : List.of(200));
             }
