@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -58,9 +59,7 @@ public final class Flapping implements Gatekeeper, BrokerListener, FlappingBans,
         }
     }
 
-    /** By the ordinal of the kind. */
-    private final List<AttemptWindows> windows =
-            Stream.of(Ban.Kind.values()).map(kind -> new AttemptWindows()).toList();
+    private final Map<Ban.Kind, AttemptWindows> windows = new ConcurrentHashMap<>();
 
     private final LongAdder banned = new LongAdder();
     private final LongAdder refused = new LongAdder();
@@ -119,7 +118,7 @@ public final class Flapping implements Gatekeeper, BrokerListener, FlappingBans,
             return false;
         }
         long now = System.currentTimeMillis();
-        AttemptWindows dimension = windows.get(rule.kind().ordinal());
+        AttemptWindows dimension = windows.computeIfAbsent(rule.kind(), kind -> new AttemptWindows());
         AttemptWindows.Verdict verdict = dimension.count(key, rule, current.maxKeys(), now);
         if (verdict == AttemptWindows.Verdict.LIMIT_REACHED) {
             Ban ban = BanReasons.ban(rule, key, client, now);
@@ -199,7 +198,8 @@ public final class Flapping implements Gatekeeper, BrokerListener, FlappingBans,
 
     @Override
     public Map<String, Long> counters() {
-        long evicted = windows.stream().mapToLong(AttemptWindows::evicted).sum();
+        long evicted =
+                windows.values().stream().mapToLong(AttemptWindows::evicted).sum();
         return new TreeMap<>(Map.of(
                 "conn.flapping.banned", banned.sum(),
                 "conn.flapping.refused", refused.sum(),
