@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Peer;
 
@@ -87,8 +88,15 @@ final class SiteLinkStep {
                 .getParent();
         Files.writeString(
                 directory.resolve("plugins/" + PLUGIN + ".toml"),
-                "[[links]]\nname = '%s'\nserver = '%s'\nusername = '%s'\npassword = '%s'\nout = ['#']\n"
-                        .formatted(name, node.address(), Production.user("acme"), Production.PASSWORD));
+                "[[links]]\nname = '%s'\nserver = 'tls://%s:8883'\nroot_cert = %s\nusername = '%s'\npassword = '%s'\nout = ['#']\n"
+                        .formatted(
+                                name,
+                                node.address(),
+                                Certificates.AUTHORITY
+                                        .files(directory.resolve("tls"))
+                                        .get(2),
+                                Production.user("acme"),
+                                Production.PASSWORD));
         Path file = Files.writeString(
                 directory.resolve("rmqtt.toml"),
                 "listener.tcp.external = {addr = '0.0.0.0:1883', allow_anonymous = true}\nplugins.default_startups = ['"
