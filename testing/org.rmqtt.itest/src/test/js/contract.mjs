@@ -14,6 +14,7 @@ const bodies = {
   unsubscribe: { clientid: "typed", topic: "b" },
   publish: { topic: "a/b", payload: "x", retain: true, properties: { user_properties: [["k", "v"]] } },
   set_user: { username: "ada", password: "pw" },
+  generate_secrets: { usernames: ["pump"], replace: true },
   set_acl: { rules: ["['allow', 'all']"] },
   check_acl: { clientid: "typed", action: "publish", topic: "a" },
   add_ban: { kind: "clientid", value: "eve", duration: "1h" },

@@ -43,7 +43,9 @@ export const get = (path, query) => call("GET", withQuery(path, query));
 // A change for all nodes; it fails if one of them has not applied it. With a version, that node applies it later.
 export async function everywhere(method, path, body) {
   const { nodes, version } = await call(method, path, body);
-  const failed = nodes.filter((row) => row.error).map((row) => t("Node {0}", nodeName(row.node_id)) + ": " + fromServer(row.error));
+  const failed = failedNodes(nodes);
   const saved = version ? [t("Saved as version {0}. These nodes have not applied it yet:", version)] : [];
   if (failed.length) throw Object.assign(new Error([...saved, ...failed].join("\n")), { isPartial: Boolean(version) });
 }
+
+export const failedNodes = (nodes) => nodes.filter((row) => row.error).map((row) => t("Node {0}", nodeName(row.node_id)) + ": " + fromServer(row.error));

@@ -1,7 +1,7 @@
 // The pages that say who may connect: users and bans.
-import { call, everywhere, get, may, withQuery } from "/dashboard/api.js";
+import { call, everywhere, failedNodes, get, may, withQuery } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
-import { ask, button, choice, field, form, search } from "/dashboard/forms.js";
+import { ask, button, choice, field, form, search, tell } from "/dashboard/forms.js";
 import { contains } from "/dashboard/network.js";
 import { nodeNames } from "/dashboard/nodes.js";
 import { inactiveNodes, startEverywhere } from "/dashboard/pages/plugins.js";
@@ -45,6 +45,17 @@ async function saveUser(user) {
   return clients ? ask(t("Change the password of {0}?", user.username), "Save", save, clients) : save().then(() => t("Saved on all nodes."));
 }
 
+// The secret is shown even if a node has failed, because the others have stored its hash.
+async function generateSecret({ device: username }) {
+  const generate = async (replace) => {
+    const { secrets, nodes } = await call("POST", "/users/secrets", { usernames: [username], replace });
+    tell(t("Copy this secret now: it is not shown again."), el("pre", {}, secrets[username]), failedNodes(nodes).map((text) => el("p", { class: "bad" }, text)));
+  };
+  if ((await inactiveNodes(PASSWORD_FILE)).length) return startAndSave({ username, password: "" }, () => generate(false));
+  const exists = (await get("/users", { _like_username: username })).some((row) => row.username === username);
+  return exists ? ask(t("Change the password of {0}?", username), "Generate a secret", () => generate(true), (await affected(username)) ?? []) : generate(false);
+}
+
 async function removeUser(username) {
   const remove = () => everywhere("DELETE", withQuery("/users", { username }));
   ask(t("Remove {0} on all nodes? Its clients are disconnected.", username), "Remove", remove, (await affected(username)) ?? []);
@@ -65,6 +76,8 @@ export async function users(query) {
     more(rows.length >= LIMIT),
     canChange && heading("Add a user or change a password"),
     canChange && form("Save", fields, saveUser),
+    canChange && heading("Add a device"),
+    canChange && form("Generate a secret", [field("device", "User", { required: true, autocomplete: "off" })], generateSecret),
   ];
 }
 

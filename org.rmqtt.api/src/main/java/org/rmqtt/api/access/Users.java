@@ -1,6 +1,7 @@
 package org.rmqtt.api.access;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.SortedMap;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -18,6 +19,13 @@ public interface Users {
 
     /** Adds a user, or gives it another {@linkplain #hash hash}. */
     void put(String name, String hash) throws IOException;
+
+    /** The same for several users, in one write if possible. */
+    default void putAll(Map<String, String> hashes) throws IOException {
+        for (Map.Entry<String, String> user : hashes.entrySet()) {
+            put(user.getKey(), user.getValue());
+        }
+    }
 
     /** Removes a user; whether there was one. */
     boolean remove(String name) throws IOException;

@@ -1,8 +1,10 @@
 package org.rmqtt.api.config;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -12,7 +14,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  *
  * <p>It also runs while its bundle is not installed, and in {@code rmqttd check}, which has no framework. It may therefore use only
  * the JDK, this API and the classes of its own jar and of its nested jars. It must be thread-safe and must have no side
- * effects. Only {@link #checkUsable} and {@link #checkStart} may block.
+ * effects. All methods but {@link #check} may block.
  */
 @ConsumerType
 public interface SettingsCheck {
@@ -49,5 +51,17 @@ public interface SettingsCheck {
      */
     default List<Finding> checkStart(Table settings, Map<String, Object> node) {
         return List.of();
+    }
+
+    /**
+     * For an authenticator: estimates the CPU time that this machine needs to verify the password of each user once, as after a restart.
+     * Only {@code rmqttd check --production} calls this.
+     *
+     * @param files as for {@link #checkUsable}
+     * @param dataDir the node's data directory, which may not exist
+     * @return empty if the plug-in cannot list its users
+     */
+    default Optional<Duration> loginCpuTime(Table settings, Function<String, Path> files, Path dataDir) {
+        return Optional.empty();
     }
 }

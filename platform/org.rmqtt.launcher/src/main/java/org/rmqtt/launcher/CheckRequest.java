@@ -35,8 +35,12 @@ record CheckRequest(CommandLineOptions node, String reference, boolean productio
         NodeDirectories directories = NodeDirectories.of(node);
         String resources = String.join(",", BundleStore.resources());
         String pluginsDir = Objects.toString(directories.pluginsDir(), "");
-        BundleClasses classes = new BundleClasses(
-                List.of("org.rmqtt.config-", "org.rmqtt.api-", "org.rmqtt.support-", "org.rmqtt.lib.toml-"));
+        BundleClasses classes = new BundleClasses(List.of(
+                "org.rmqtt.config-",
+                "org.rmqtt.api-",
+                "org.rmqtt.support-",
+                "org.rmqtt.lib.toml-",
+                "org.rmqtt.lib.crypto-"));
         if (reference != null) {
             return classes.run(REFERENCE_TOOL, List.of(reference, resources, pluginsDir), out, err);
         }

@@ -100,11 +100,7 @@ record CommandLineOptions(
                         List.of(result.matchedPositionalValue(0, new String[0])),
                         (result.hasMatchedOption("--json") ? "--json " : "")
                                 + (result.hasMatchedOption("--local") ? "--local " : ""));
-            case "passwd" ->
-                new PasswdRequest(
-                        result.matchedPositionalValue(0, null),
-                        result.matchedPositionalValue(1, null),
-                        result.hasMatchedOption("--delete"));
+            case "passwd" -> PasswdRequest.of(result);
             case "new-plugin" -> NewPluginRequest.of(result);
             case "init" -> new InitRequest(result);
             case "import" -> ImportRequest.of(result);

@@ -11,9 +11,39 @@ import org.rmqtt.launcher.startup.BundleClasses;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /** {@code rmqttd passwd}: changes a password file, whether a node runs or not. The plug-in's own classes do it. */
-record PasswdRequest(Path file, String user, boolean deletes) implements ToolRequest {
+record PasswdRequest(Path file, List<String> toolArguments) implements ToolRequest {
+    static PasswdRequest of(ParseResult result) {
+        Path file = result.matchedPositionalValue(0, null);
+        String user = result.matchedPositionalValue(1, null);
+        String list = result.matchedOptionValue("--names", null);
+        boolean generates = result.hasMatchedOption("--generate");
+        boolean replaces = result.hasMatchedOption("--replace");
+        boolean deletes = result.hasMatchedOption("--delete");
+        require((user == null) != (list == null), "passwd requires either USER or --names", result);
+        require(generates || (list == null && !replaces), "--names and --replace require --generate", result);
+        require(!(generates && deletes), "--generate cannot be combined with --delete", result);
+        if (!generates) {
+            return new PasswdRequest(file, List.of(deletes ? "delete" : "set", file.toString(), user));
+        }
+        return new PasswdRequest(
+                file,
+                List.of(
+                        list == null ? "generate" : "generate-list",
+                        file.toString(),
+                        list == null ? user : list,
+                        Boolean.toString(replaces)));
+    }
+
+    private static void require(boolean condition, String error, ParseResult result) {
+        if (!condition) {
+            throw new ParameterException(result.commandSpec().commandLine(), error);
+        }
+    }
+
     static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("passwd");
         spec.usageMessage()
@@ -30,13 +60,30 @@ record PasswdRequest(Path file, String user, boolean deletes) implements ToolReq
                 .type(String.class)
                 .paramLabel("USER")
                 .index("1")
-                .required(true)
+                .arity("0..1")
                 .description("The user name.")
                 .build());
         spec.addOption(OptionSpec.builder("-D", "--delete")
                 .type(boolean.class)
                 .arity("0")
                 .description("Removes the user.")
+                .build());
+        spec.addOption(OptionSpec.builder("--generate")
+                .type(boolean.class)
+                .arity("0")
+                .description(
+                        "Generates a random secret as the password, and prints it once. Use this for devices: their logins need no slow hash.")
+                .build());
+        spec.addOption(OptionSpec.builder("--names")
+                .type(String.class)
+                .paramLabel("LIST")
+                .description(
+                        "Generates a secret for each name in this file, which has one per line. Prints NAME:SECRET for each.")
+                .build());
+        spec.addOption(OptionSpec.builder("--replace")
+                .type(boolean.class)
+                .arity("0")
+                .description("Allows a generated secret to replace the password of an existing user.")
                 .build());
         CommandLineOptions.addHelp(spec);
         return spec;
@@ -45,7 +92,7 @@ record PasswdRequest(Path file, String user, boolean deletes) implements ToolReq
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
         boolean isNew = Files.notExists(file);
-        int exitCode = run(List.of(deletes ? "delete" : "set", file.toString(), user), out, err);
+        int exitCode = run(toolArguments, out, err);
         if (exitCode == 0 && isNew && !Files.exists(file.resolveSibling("rmqtt.toml"))) {
             err.println("rmqttd: created " + file.toAbsolutePath() + ", but there is no rmqtt.toml next to it."
                     + " The broker reads it only if password_file in rmqtt-auth-file.toml names it");

@@ -100,6 +100,10 @@ class CommandCoverageIT {
         assertThat(directory.resolve("mismatch")).doesNotExist();
         run("passwd", "--delete site/127.0.0.1/passwd ada", 0, "");
         assertThat(directory.resolve("site/127.0.0.1/passwd")).content().doesNotContain("ada:");
+        Files.writeString(directory.resolve("names.txt"), "pump\nvalve\n");
+        run("passwd", "site/127.0.0.1/passwd --generate --replace --names names.txt", 0, "valve:");
+        run("passwd", "site/127.0.0.1/passwd --generate pump", 1, "user pump exists");
+        run("passwd", "site/127.0.0.1/passwd --names names.txt", 2, "require --generate");
     }
 
     private void runCert() throws Exception {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -97,7 +98,7 @@ public final class ConfigCheck {
         if (List.of(arguments).contains(PRODUCTION) && exitCode < 2) {
             Optional<Path> pluginsDir =
                     Optional.of(arguments[4]).filter(path -> !path.isEmpty()).map(Path::of);
-            return Math.max(exitCode, check.checklist(Path.of(arguments[1]), pluginsDir, zones(arguments)));
+            return Math.max(exitCode, check.checklist(files, Path.of(arguments[1]), pluginsDir, zones(arguments)));
         }
         return exitCode;
     }
@@ -129,9 +130,16 @@ public final class ConfigCheck {
                 .orElseGet(() -> ChecklistItem.manual(title));
     }
 
-    private int checklist(Path dataDir, Optional<Path> pluginsDir, ChecklistItem zones) {
-        List<ChecklistItem> items =
-                new ProductionChecklist(loaded, started, this::declares, dataDir, pluginsDir).items(zones);
+    private int checklist(ConfigFiles files, Path dataDir, Optional<Path> pluginsDir, ChecklistItem zones) {
+        UsabilityCheck usability = new UsabilityCheck(catalog, files, plugin -> false);
+        Optional<Duration> loginCpuTime = started.stream()
+                .flatMap(plugin -> usability.loginCpuTimes(loaded, plugin, dataDir))
+                .reduce(Duration::plus);
+        List<ChecklistItem> items = new ProductionChecklist(loaded, started, this::declares, dataDir, pluginsDir)
+                .items(
+                        zones,
+                        ProductionChecklist.logins(
+                                loginCpuTime, Runtime.getRuntime().availableProcessors()));
         line("");
         line("production checklist (manual: this command cannot check it; skipped: only for a cluster)");
         items.stream().flatMap(ChecklistItem::lines).forEach(this::line);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,8 @@ final class ProductionChecklist {
 
     /** A shorter cluster secret authenticates the nodes, but does not enable TLS. */
     private static final int TLS_SECRET_CHARS = 16;
+
+    private static final int MAX_LOGIN_SECONDS = 60;
 
     private final Loaded loaded;
     private final Set<String> started;
@@ -66,8 +69,8 @@ final class ProductionChecklist {
     }
 
     /** {@code zones} is the item as a running node answers it. */
-    List<ChecklistItem> items(ChecklistItem zones) {
-        return Stream.of(access(), capacity(), data(), cluster(zones), monitoring())
+    List<ChecklistItem> items(ChecklistItem zones, ChecklistItem logins) {
+        return Stream.of(access(), capacity(), List.of(logins), data(), cluster(zones), monitoring())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -106,6 +109,24 @@ final class ProductionChecklist {
                 manual("Size the heap"),
                 manual("Allow one file descriptor per connection"),
                 checked("Set rate limits and a connection limit per address", rates));
+    }
+
+    /** {@code cpuTime} is that of one login of each user, if an authenticator can estimate it. */
+    static ChecklistItem logins(Optional<Duration> cpuTime, int processors) {
+        String title = "Let all users log in within a minute of a restart";
+        if (cpuTime.isEmpty()) {
+            return manual(title);
+        }
+        long seconds = cpuTime.get().dividedBy(processors).toSeconds();
+        String estimate = "verifying all passwords takes " + (seconds == 0 ? "less than 1" : "about " + seconds)
+                + " s on this machine (CPUs: " + processors + ")";
+        return seconds <= MAX_LOGIN_SECONDS
+                ? new ChecklistItem(title, ChecklistItem.Status.OK, List.of(estimate))
+                : checked(
+                        title,
+                        List.of(
+                                estimate,
+                                "give devices generated secrets: rmqttd passwd FILE --generate --replace --names LIST"));
     }
 
     private List<ChecklistItem> data() {

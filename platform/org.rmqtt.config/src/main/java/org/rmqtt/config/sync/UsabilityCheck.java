@@ -1,5 +1,7 @@
 package org.rmqtt.config.sync;
 
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.InvalidSettingException;
@@ -86,6 +89,21 @@ public record UsabilityCheck(PluginCatalog catalog, ConfigFiles files, Predicate
             }
         }
         return found;
+    }
+
+    /** The estimates of a plug-in's checks for one login of each user. */
+    public Stream<Duration> loginCpuTimes(Loaded loaded, String plugin, Path dataDir) {
+        Section section = catalog.of(plugin);
+        if (section == null) {
+            return Stream.empty();
+        }
+        Table settings = section.component()
+                .read(loaded.properties().getOrDefault(section.pid(), Map.of()))
+                .settings();
+        String main = Objects.toString(files.main(), null);
+        return section.component().checks().stream()
+                .flatMap(
+                        check -> check.loginCpuTime(settings, name -> ConfigFile.beside(main, name), dataDir).stream());
     }
 
     /** All that {@code rmqttd check} finds for a PID that is in use. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +106,9 @@ class ProductionChecklistTest {
                         (plugin, key) -> plugin.equals(DECLARED_BY.get(key)),
                         data,
                         Optional.of(plugins))
-                .items(ChecklistItem.manual("Spread the nodes over three zones"));
+                .items(
+                        ChecklistItem.manual("Spread the nodes over three zones"),
+                        ProductionChecklist.logins(Optional.empty(), 1));
     }
 
     private List<String> findings() {
@@ -202,5 +205,21 @@ class ProductionChecklistTest {
         files.compute(
                 "rmqtt-cluster-raft", (name, text) -> text.replace("'3@c:1'", "'3@c:1', '4@d:1'") + "\nmax_voters = 3");
         assertThat(findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 2, OK, less than 1 s",
+        "120, 2, OK, about 60 s",
+        "122, 2, OPEN, about 61 s",
+        "700, 16, OK, about 43 s"
+    })
+    void namesTheRemedyIfTheLoginsTakeMoreThanAMinute(
+            int cpuSeconds, int processors, ChecklistItem.Status status, String estimate) {
+        ChecklistItem item = ProductionChecklist.logins(Optional.of(Duration.ofSeconds(cpuSeconds)), processors);
+        assertThat(item.status()).isEqualTo(status);
+        assertThat(item.findings().get(0)).contains(estimate);
+        assertThat(item.lines().anyMatch(line -> line.contains("--generate")))
+                .isEqualTo(status == ChecklistItem.Status.OPEN);
     }
 }

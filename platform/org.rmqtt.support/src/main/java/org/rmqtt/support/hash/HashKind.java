@@ -33,10 +33,7 @@ public enum HashKind {
     SALTED_SHA512(
             "SHA-512",
             "\\$6\\$([+/A-Za-z0-9]+={0,2})\\$([+/A-Za-z0-9]{86}==)",
-            (hash, password) -> MessageDigest.isEqual(
-                    decoded(hash, 2),
-                    DigestUtils.updateDigest(DigestUtils.getSha512Digest(), password)
-                            .digest(decoded(hash, 1)))),
+            (hash, password) -> MessageDigest.isEqual(decoded(hash, 2), saltedSha512(password, decoded(hash, 1)))),
     SHA_CRYPT(
             "SHA-2 crypt",
             "\\$[56]\\$(rounds=\\d{4,7}\\$)?[./A-Za-z0-9]{1,16}\\$([./A-Za-z0-9]{43}){1,2}",
@@ -55,6 +52,7 @@ public enum HashKind {
 
     private static final int BCRYPT_BYTES = 72;
     private static final int BCRYPT_COST = 10;
+    private static final int SHA_CRYPT_DEFAULT_ROUNDS = 5000;
 
     /** The checks at one time may take a quarter of the heap. */
     private static final int ARGON2_KILOBYTES =
@@ -107,6 +105,33 @@ public enum HashKind {
         Matcher parts = form.matcher(hash);
         // some of them wipe what they are given
         return password.length <= MAX_PASSWORD_BYTES && parts.matches() && check.test(parts, password.clone());
+    }
+
+    /** Whether a verification is a single digest, which takes microseconds. */
+    public boolean isFast() {
+        return this == SALTED_SHA512 || this == SHA1;
+    }
+
+    /** A number that is proportional to the time of a verification, among the hashes of this kind. */
+    public long workFactor(String hash) {
+        Matcher parts = form.matcher(hash);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException("not a hash of the kind " + word);
+        }
+        return switch (this) {
+            case BCRYPT -> 1L << Integer.parseInt(parts.group(1));
+            case PBKDF2 -> Long.parseLong(parts.group(1));
+            case ARGON2 -> Long.parseLong(parts.group(2)) * Long.parseLong(parts.group(3));
+            case SHA_CRYPT ->
+                parts.group(1) == null
+                        ? SHA_CRYPT_DEFAULT_ROUNDS
+                        : Math.max(1, Long.parseLong(parts.group(1).replaceAll("\\D", "")));
+            case SALTED_SHA512, APR1, SHA1 -> 1;
+        };
+    }
+
+    static byte[] saltedSha512(byte[] password, byte[] salt) {
+        return DigestUtils.updateDigest(DigestUtils.getSha512Digest(), password).digest(salt);
     }
 
     private static boolean isPbkdf2(Matcher hash, byte[] password) {

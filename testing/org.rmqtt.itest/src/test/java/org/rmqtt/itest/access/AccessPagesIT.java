@@ -101,6 +101,29 @@ class AccessPagesIT {
                     .awaitText("No entries.");
             assertThat(code(broker.port(), Peer.of(5, "pump").credentials("<i>ada</i>", "pw")))
                     .isEqualTo(NOT_AUTHORIZED);
+
+            browser.type("//input[@name='device']", "valve").click("//button[.='Generate a secret']");
+            String first = shownSecret(browser);
+            assertThat(code(broker, "valve", first)).isZero();
+            browser.click("//button[.='Generate a secret']")
+                    .awaitText("Change the password of valve?")
+                    .click("//dialog//button[.='Generate a secret']");
+            assertThat(code(broker, "valve", shownSecret(browser))).isZero();
+            assertThat(code(broker, "valve", first)).isNotZero();
         }
+    }
+
+    private static String shownSecret(Browser browser) throws Exception {
+        String secret = browser.awaitText("Copy this secret now")
+                .picture("secret")
+                .text()
+                .lines()
+                .filter(line -> line.matches("[A-Za-z]{24}"))
+                .findFirst()
+                .orElseThrow();
+        browser.click("//dialog//button[.='OK']")
+                .await("!document.querySelector('dialog')")
+                .awaitText("SHA-512");
+        return secret;
     }
 }

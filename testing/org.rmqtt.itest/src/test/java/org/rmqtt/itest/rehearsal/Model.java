@@ -34,6 +34,8 @@ final class Model {
     final Map<Key, String> settings = new HashMap<>();
     /** Whether each user that was ever added still exists. */
     final Map<String, Boolean> users = new TreeMap<>();
+    /** The current generated secret of each device. */
+    final Map<String, String> secrets = new TreeMap<>();
     /** Whether each plug-in that was ever started at run time still runs. */
     final Map<String, Boolean> plugins = new TreeMap<>();
 
@@ -158,6 +160,11 @@ final class Model {
     }
 
     private void checkUsers(Node node) throws Exception {
+        for (Map.Entry<String, String> device : secrets.entrySet()) {
+            assertThat(node.tryLogin("checker", device.getKey(), device.getValue()))
+                    .as("the generated secret of " + device.getKey())
+                    .isZero();
+        }
         String listed = node.call("GET", "/users", null).text();
         for (Map.Entry<String, Boolean> user : users.entrySet()) {
             assertThat(listed.contains(user.getKey()))

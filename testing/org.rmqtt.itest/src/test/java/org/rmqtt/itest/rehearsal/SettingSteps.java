@@ -132,6 +132,17 @@ final class SettingSteps {
         }
     }
 
+    /** Adds a device to each tenant, or rotates its secret. */
+    static void generateSecrets(Stage stage) throws Exception {
+        List<String> names =
+                Production.TENANTS.stream().map(tenant -> "meter@" + tenant).toList();
+        JsonObject secrets = stage.anyNode()
+                .call("POST", "/users/secrets", Map.of("usernames", names, "replace", true))
+                .object()
+                .getAsJsonObject("secrets");
+        names.forEach(name -> stage.model().secrets.put(name, secrets.get(name).getAsString()));
+    }
+
     /** Starts or stops a plug-in on all nodes. The containers have their list of plug-ins in the environment. */
     static void togglePlugin(Stage stage) throws Exception {
         boolean isToRun = stage.model().plugins.merge("rmqtt-topic-rewrite", true, Boolean::logicalXor);

@@ -25,6 +25,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("roll-back", 3, Deployment::isCluster, false, SettingSteps::rollBack),
             new Step("sighup", 4, any -> true, false, SettingSteps::reload),
             new Step("toggle-user", 5, any -> true, false, SettingSteps::toggleUser),
+            new Step("generate-secrets", 2, any -> true, false, SettingSteps::generateSecrets),
             new Step("sign-in", 1, any -> true, true, LoginStep::run),
             new Step("toggle-plugin", 3, any -> true, false, SettingSteps::togglePlugin),
             new Step("toggle-bridge", 4, any -> true, false, SettingSteps::toggleBridge),

@@ -101,7 +101,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     public FileAuth(BundleContext context, Map<String, Object> properties) {
         this.context = context;
         services = new SecurityServices(context, NAME, this);
-        overrides = new UserOverrides(Path.of(context.getProperty("rmqtt.data.dir"), "config", "users"));
+        overrides = UserOverrides.in(Path.of(context.getProperty("rmqtt.data.dir")));
         modified(properties);
         toleratesStrangers = users == null;
         scopes = Stream.of(new UserScope(), authorizer.scope())
@@ -309,6 +309,11 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     @Override
     public void put(String name, String hash) throws IOException {
         edit(Map.of(name, hash));
+    }
+
+    @Override
+    public void putAll(Map<String, String> newHashes) throws IOException {
+        edit(newHashes);
     }
 
     @Override

@@ -3,9 +3,11 @@ package org.rmqtt.auth.file;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
@@ -56,5 +58,15 @@ final class FileCheck implements SettingsCheck {
             found.add(Finding.invalid("password_file", "password_file: " + new PasswordFile(passwords).describe(e)));
         }
         return found;
+    }
+
+    @Override
+    public Optional<Duration> loginCpuTime(Table settings, Function<String, Path> files, Path dataDir) {
+        try {
+            return Optional.of(LoginCost.estimate(LoginCost.hashes(settings, files, dataDir), LoginCost::measure));
+        } catch (IOException | IllegalArgumentException e) {
+            // the checklist then leaves the item to the operator
+            return Optional.empty();
+        }
     }
 }

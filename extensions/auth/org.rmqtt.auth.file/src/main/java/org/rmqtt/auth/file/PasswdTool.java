@@ -19,14 +19,27 @@ public final class PasswdTool {
     /**
      * Changes a password file. The password comes from the terminal or the standard input, since a command line is no secret.
      *
-     * @param arguments {@code set} or {@code delete}, the file and the user; from {@code rmqttd init} also the password
+     * @param arguments {@code set} or {@code delete}, the file and the user; from {@code rmqttd init} also the password.
+     *     Or {@code generate} or {@code generate-list}, the file, the user or the list of names, and whether to replace passwords
      * @return the exit code
      */
     public static int run(String[] arguments, PrintStream out, PrintStream err) {
         PasswordFile file = new PasswordFile(Path.of(arguments[1]));
         String user = arguments[2];
+        boolean generates = arguments[0].startsWith("generate");
+        // the standard output is then for the secrets alone
+        PrintStream messages = generates ? err : out;
         try {
-            if (arguments[0].equals("set")) {
+            if (generates) {
+                SecretGenerator generator = new SecretGenerator(file, Boolean.parseBoolean(arguments[3]), out);
+                if (arguments[0].equals("generate")) {
+                    generator.forUser(user);
+                    messages.println("Generated a secret for " + user + ". It is not shown again");
+                } else {
+                    messages.println("Generated secrets for " + generator.forList(Path.of(user))
+                            + " users. They are not shown again");
+                }
+            } else if (arguments[0].equals("set")) {
                 String password = arguments.length > 3 ? arguments[3] : password();
                 out.println(
                         (file.put(user, HashKind.hash(password)) ? "Changed the password of " : "Added user ") + user);
@@ -36,7 +49,7 @@ public final class PasswdTool {
                 throw new IllegalArgumentException(file.path() + " has no user " + user);
             }
             ServiceOwner.transfer(file.path(), ServiceOwner.DEFAULT_USER)
-                    .ifPresent(owner -> out.println("Changed the owner of " + file.path() + " to " + owner
+                    .ifPresent(owner -> messages.println("Changed the owner of " + file.path() + " to " + owner
                             + ", so that the broker can read it"));
             return 0;
         } catch (IOException e) {

@@ -50,14 +50,23 @@ record PasswordFile(Path path) {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("expected name:hash");
         }
-        if (FileText.isForeign(name)) {
-            throw new IllegalArgumentException("the encoding of the user name is unknown; save the file as UTF-8");
-        }
+        checkEncoding(name);
         if (users.putIfAbsent(name, new User("", null)) != null) {
             throw new IllegalArgumentException("duplicate user name");
         }
         String hash = line.split(":", -1)[1].strip();
         users.put(name, new User(hash, HashKind.of(hash)));
+    }
+
+    static void checkEncoding(String name) {
+        if (FileText.isForeign(name)) {
+            throw new IllegalArgumentException("the encoding of the user name is unknown; save the file as UTF-8");
+        }
+    }
+
+    /** The users by name, without reporting invalid lines; none if the file does not exist. */
+    Map<String, User> readIfPresent() throws IOException {
+        return Files.notExists(path) ? Map.of() : parse(WatchedFile.text(path).text(), problem -> {});
     }
 
     private static String nameOf(String line) {
@@ -111,6 +120,9 @@ record PasswordFile(Path path) {
         String end = before.text().contains("\r\n") ? "\r\n" : "\n";
         byte[] bytes = before.with(lines.stream().map(line -> line + end).collect(Collectors.joining()))
                 .bytes();
+        if (bytes.length > WatchedFile.MAX_MEGABYTES << 20) {
+            throw new IOException("the file would be larger than " + WatchedFile.MAX_MEGABYTES + " MB");
+        }
         if (exists) {
             WholeFile.write(path, bytes);
         } else {

@@ -14,8 +14,8 @@ import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.api.security.support.SlowChecks;
 
 /**
- * Verifies passwords off the event loops. It remembers each user's right password and last wrong one, so that a retry costs no hash,
- * even if the client had left before the first result. Thread-safe.
+ * Verifies fast hashes at once, and slow ones off the event loops. For those, it remembers each user's right password and last wrong
+ * one in memory, so that a retry costs no hash, even if the client had left before the first result. Thread-safe.
  */
 final class PasswordVerifier {
     private final SlowChecks checks;
@@ -29,6 +29,11 @@ final class PasswordVerifier {
 
     CompletionStage<AuthDecision> verify(
             ClientSource client, PasswordFile.User user, byte[] password, AuthDecision ifRight) {
+        if (user.kind().isFast()) {
+            hashes.increment();
+            return CompletableFuture.completedFuture(
+                    user.kind().isOf(user.hash(), password) ? ifRight : AuthDecision.BAD_CREDENTIALS);
+        }
         PasswordDigest digest = PasswordDigest.of(password);
         if (has(right, user, digest)) {
             return CompletableFuture.completedFuture(ifRight);

@@ -21,16 +21,35 @@ final class UserOverrides {
         file = new StateFile(path);
     }
 
+    static UserOverrides in(Path dataDir) {
+        return new UserOverrides(dataDir.resolve("config").resolve("users"));
+    }
+
     /** The users of the password file with the changes. Forgets the changes that an edit has replaced. */
     Map<String, PasswordFile.User> over(Map<String, PasswordFile.User> configured) throws IOException {
         Map<String, String> stored = read();
-        Map<String, PasswordFile.User> users = new HashMap<>(configured);
-        boolean isEdited =
-                stored.entrySet().removeIf(each -> !each.getValue().startsWith(base(configured, each.getKey())));
+        boolean isEdited = removeReplaced(stored, configured);
         // a file that is empty or missing for a moment must not bring deleted users back
         if (isEdited && !configured.isEmpty()) {
             file.write(stored);
         }
+        return apply(stored, configured);
+    }
+
+    /** The result of {@link #over}, without writing anything. */
+    Map<String, PasswordFile.User> preview(Map<String, PasswordFile.User> configured) throws IOException {
+        Map<String, String> stored = read();
+        removeReplaced(stored, configured);
+        return apply(stored, configured);
+    }
+
+    private static boolean removeReplaced(Map<String, String> stored, Map<String, PasswordFile.User> configured) {
+        return stored.entrySet().removeIf(each -> !each.getValue().startsWith(base(configured, each.getKey())));
+    }
+
+    private static Map<String, PasswordFile.User> apply(
+            Map<String, String> stored, Map<String, PasswordFile.User> configured) {
+        Map<String, PasswordFile.User> users = new HashMap<>(configured);
         stored.forEach((name, change) -> {
             String hash = change.substring(base(configured, name).length());
             if (hash.isEmpty()) {

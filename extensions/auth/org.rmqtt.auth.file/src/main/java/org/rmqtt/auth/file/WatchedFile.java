@@ -9,7 +9,7 @@ import org.rmqtt.support.toml.FileText;
 
 /** A text file that is read again when it changes. Not thread-safe; calls block. */
 final class WatchedFile {
-    private static final int MAX_MEGABYTES = 32;
+    static final int MAX_MEGABYTES = 32;
 
     private final Path path;
     private final FileWatch watch;

@@ -13,6 +13,7 @@ import org.rmqtt.api.overload.ClientSource;
 import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.support.SlowChecks;
+import org.rmqtt.support.hash.GeneratedSecret;
 import org.rmqtt.support.hash.HashKind;
 
 class PasswordVerifierTest {
@@ -21,7 +22,8 @@ class PasswordVerifierTest {
     /** At the default cost, one core computes about this many hashes before a timeout of 5 s. */
     private static final int HASHES_PER_TIMEOUT = 60;
 
-    private final PasswordVerifier verifier = new PasswordVerifier(new SlowChecks("test"));
+    private final SlowChecks checks = new SlowChecks("test");
+    private final PasswordVerifier verifier = new PasswordVerifier(checks);
 
     /** Its name is its password. */
     private record Device(String name, PasswordFile.User user) {
@@ -68,5 +70,18 @@ class PasswordVerifierTest {
             assertThat(login(device, "pump").join()).isEqualTo(AuthDecision.ALLOW);
         }
         assertThat(verifier.hashes()).isEqualTo(2);
+    }
+
+    @Test
+    void aGeneratedSecretDoesNotWaitBehindSlowHashes() {
+        CompletableFuture<AuthDecision> slowHash = new CompletableFuture<>();
+        checks.setThreads(1);
+        PendingResult<AuthDecision> running = checks.run(new ClientSource("nat", "ada", "ada"), 0, slowHash::join);
+        GeneratedSecret generated = new GeneratedSecret();
+        Device device = new Device("pump", new PasswordFile.User(generated.hash(), HashKind.of(generated.hash())));
+        assertThat(login(device, generated.secret())).isCompletedWithValue(AuthDecision.ALLOW);
+        assertThat(login(device, "wrong")).isCompletedWithValue(AuthDecision.BAD_CREDENTIALS);
+        slowHash.complete(AuthDecision.ALLOW);
+        running.join();
     }
 }

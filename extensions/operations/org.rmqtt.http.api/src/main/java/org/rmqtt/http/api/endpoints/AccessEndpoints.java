@@ -1,7 +1,9 @@
 package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +21,7 @@ import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.AccessActions;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.NodeQueries;
+import org.rmqtt.support.hash.GeneratedSecret;
 
 /** Users, rules and bans. */
 public final class AccessEndpoints {
@@ -29,6 +32,8 @@ public final class AccessEndpoints {
     private static final List<String> CHECK =
             List.of("clientid", "username", "ipaddr", "action", "topic", "qos", "retain");
     private static final List<String> RULES = List.of("rules");
+    /** With names of a usual length, this many fit into one change of the cluster configuration. */
+    private static final int MAX_SECRETS = 1000;
 
     private final NodeQueries queries;
     private final BrokerRuntime runtime;
@@ -65,6 +70,13 @@ public final class AccessEndpoints {
                 "Adds a user or changes a user's password, on all nodes",
                 List.of(),
                 this::setUser));
+        all.add(new Endpoint(
+                "POST",
+                "/users/secrets",
+                "generate_secrets",
+                "Adds users with generated secrets on all nodes, and returns the secrets once",
+                List.of(),
+                this::generateSecrets));
         all.add(new Endpoint(
                 "DELETE",
                 "/users",
@@ -132,6 +144,35 @@ public final class AccessEndpoints {
         return changes.isShared(USERS, name)
                 ? changes.commit(request.caller(), USERS, Map.of(name, hash))
                 : changes.onEachNode("user.set", Json.of("username", name, "hash", hash));
+    }
+
+    /** Only the response has the secrets. */
+    private CompletionStage<Reply> generateSecrets(Request request) {
+        Body body = request.object();
+        body.only(List.of("usernames", "replace"));
+        List<String> names = body.strings("usernames", MAX_SECRETS);
+        boolean replaces = body.flag("replace", false);
+        Map<String, String> existing = actions.users().all();
+        Map<String, String> hashes = new LinkedHashMap<>();
+        JsonObject secrets = new JsonObject();
+        for (String name : names) {
+            if (!replaces && existing.containsKey(name)) {
+                throw new ApiException(409, "user " + name + " exists; set replace to replace its password");
+            }
+            GeneratedSecret generated = new GeneratedSecret();
+            if (hashes.put(name, generated.hash()) != null) {
+                throw ApiException.bad("field usernames has " + name + " twice");
+            }
+            secrets.addProperty(name, generated.secret());
+        }
+        CompletionStage<Reply> stored = names.stream().allMatch(name -> changes.isShared(USERS, name))
+                ? changes.commit(request.caller(), USERS, hashes)
+                : changes.onEachNode("users.set", Json.of("hashes", Json.GSON.toJsonTree(hashes)));
+        return stored.thenApply(reply -> {
+            JsonObject result = JsonParser.parseString(reply.text()).getAsJsonObject();
+            result.add("secrets", secrets);
+            return Reply.json(result);
+        });
     }
 
     /** A user that this node does not have may have been added to another node's file by hand. */

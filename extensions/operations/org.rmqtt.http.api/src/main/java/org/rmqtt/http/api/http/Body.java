@@ -110,6 +110,15 @@ public record Body(String prefix, JsonObject json) {
                 .toList();
     }
 
+    /** A required list of 1 to {@code max} strings. */
+    public List<String> strings(String field, int max) {
+        JsonElement value = get(field);
+        if (!(value instanceof JsonArray list) || list.isEmpty() || list.size() > max) {
+            throw ApiException.bad("field " + prefix + field + " must be a list of 1 to " + max + " strings");
+        }
+        return list.asList().stream().map(each -> text(field, each)).toList();
+    }
+
     public boolean flag(String field, boolean absent) {
         JsonElement value = get(field);
         if (value == null) {

@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -86,14 +87,31 @@ public final class AccessActions {
     /** Gives a user a hash, or removes one that comes without. */
     CompletionStage<JsonElement> setUser(JsonObject with) {
         String name = with.get("username").getAsString();
+        return edit(() -> {
+            if (with.has("hash")) {
+                users().put(name, with.get("hash").getAsString());
+            } else if (!users().remove(name)) {
+                throw ApiException.missing("unknown user " + name);
+            }
+        });
+    }
+
+    /** Sets the hashes of several users, which are the fields of {@code hashes}. */
+    CompletionStage<JsonElement> setUsers(JsonObject with) {
+        Map<String, String> hashes = new LinkedHashMap<>();
+        with.getAsJsonObject("hashes").asMap().forEach((name, hash) -> hashes.put(name, hash.getAsString()));
+        return edit(() -> users().putAll(hashes));
+    }
+
+    private interface UserEdit {
+        void run() throws IOException;
+    }
+
+    private CompletionStage<JsonElement> edit(UserEdit edit) {
         return CompletableFuture.supplyAsync(
                 () -> checked(() -> {
                     try {
-                        if (with.has("hash")) {
-                            users().put(name, with.get("hash").getAsString());
-                        } else if (!users().remove(name)) {
-                            throw ApiException.missing("unknown user " + name);
-                        }
+                        edit.run();
                         return new JsonPrimitive("ok");
                     } catch (IOException e) {
                         throw new ApiException(500, e.getMessage());

@@ -107,6 +107,7 @@ public final class NodeActions {
                 case "subscribe" -> subscribe(with);
                 case "unsubscribe" -> unsubscribe(with);
                 case "user.set" -> access.setUser(with);
+                case "users.set" -> access.setUsers(with);
                 case "acl.check" -> access.explain(with);
                 case "bridges",
                         "bridge.pause",
