@@ -1,6 +1,7 @@
 package org.rmqtt.core.delivery;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.wire.ItemProto;
@@ -16,6 +17,7 @@ public final class AwaitedMessages {
     private final Awaited ring = new Awaited(null, 0, null, null);
 
     private List<Awaited> taken = new ArrayList<>();
+    private long lastNumber;
 
     /** One message. */
     public static final class Awaited {
@@ -24,6 +26,7 @@ public final class AwaitedMessages {
         private final ItemProto only;
         private final Ticket ticket;
         private List<SharedPick> picks = List.of();
+        private long number;
         private Awaited before;
         private Awaited next;
 
@@ -37,6 +40,11 @@ public final class AwaitedMessages {
         /** The message. */
         public Message message() {
             return message;
+        }
+
+        /** Increases with each message of the loop, from 1. */
+        public long number() {
+            return number;
         }
 
         /** Its routing index. */
@@ -75,6 +83,7 @@ public final class AwaitedMessages {
     Awaited add(Message message, long index, ItemProto only, Ticket ticket) {
         ticket.add();
         Awaited awaited = new Awaited(message, index, only, ticket);
+        awaited.number = ++lastNumber;
         awaited.before = ring.before;
         awaited.next = ring;
         ring.before.next = awaited;
@@ -103,12 +112,13 @@ public final class AwaitedMessages {
         }
     }
 
-    /** Those of now, the oldest first. */
-    List<Awaited> all() {
+    /** Those with a higher number, the oldest first. */
+    List<Awaited> after(long number) {
         List<Awaited> all = new ArrayList<>();
-        for (Awaited each = ring.next; each != ring; each = each.next) {
+        for (Awaited each = ring.before; each.number > number; each = each.before) {
             all.add(each);
         }
+        Collections.reverse(all);
         return all;
     }
 }

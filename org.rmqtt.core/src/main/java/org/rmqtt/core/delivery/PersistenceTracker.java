@@ -184,9 +184,9 @@ public final class PersistenceTracker {
         }
     }
 
-    /** What publishers of this loop still wait for on this node, the oldest first. */
-    public List<AwaitedMessages.Awaited> awaited() {
-        return awaited.all();
+    /** What publishers of this loop still wait for on this node, the oldest first; 0 gives all. */
+    public List<AwaitedMessages.Awaited> awaitedAfter(long number) {
+        return awaited.after(number);
     }
 
     /** What the publisher of a message waits for; null for QoS 0, and unless the message is being routed. */

@@ -27,7 +27,12 @@ final class Rerouting {
     /** Null except while many clients are followed. */
     private Indexed indexed;
 
-    private record Indexed(OutLane lane, long itemsAdded, UnacknowledgedIndex index) {}
+    /** The same for the messages that wait at this node, up to the number {@link #lastLocal}. */
+    private UnacknowledgedIndex<AwaitedMessages.Awaited> localIndex;
+
+    private long lastLocal;
+
+    private record Indexed(OutLane lane, long itemsAdded, UnacknowledgedIndex<Outgoing> index) {}
 
     Rerouting(LaneSet lanes, LoopDelivery delivery, PeerHub hub, Counters.Page counters) {
         this.lanes = lanes;
@@ -56,7 +61,7 @@ final class Rerouting {
      */
     void follow(MovedClient client, OutLane lane, int more) {
         if (client.from().id() == hub.ownId()) {
-            delivery.persistence().awaited().forEach(each -> follow(client, each));
+            localCandidates(client, more).forEach(each -> follow(client, each));
         } else if (lane != null) {
             for (Outgoing item : candidates(client, lane, more)) {
                 ItemProto again = item.message() == null || lane.isRerouted(item) ? null : again(client, item);
@@ -68,6 +73,7 @@ final class Rerouting {
         }
         if (more == 0) {
             indexed = null;
+            localIndex = null;
         }
     }
 
@@ -76,9 +82,25 @@ final class Rerouting {
             if (more < hub.env().batchLimit(MIN_CLIENTS_FOR_INDEX)) {
                 return lane.unacknowledged();
             }
-            indexed = new Indexed(lane, lane.itemsAdded(), new UnacknowledgedIndex(lane.unacknowledged()));
+            indexed = new Indexed(lane, lane.itemsAdded(), UnacknowledgedIndex.of(lane.unacknowledged()));
         }
         return indexed.index().candidates(client.clientId(), client.plainFilters());
+    }
+
+    private List<AwaitedMessages.Awaited> localCandidates(MovedClient client, int more) {
+        if (localIndex == null) {
+            if (more < hub.env().batchLimit(MIN_CLIENTS_FOR_INDEX)) {
+                return delivery.persistence().awaitedAfter(0);
+            }
+            localIndex = new UnacknowledgedIndex<>();
+            lastLocal = 0;
+        }
+        // none is removed before all moves have been followed
+        for (AwaitedMessages.Awaited added : delivery.persistence().awaitedAfter(lastLocal)) {
+            UnacknowledgedIndex.append(localIndex, added);
+            lastLocal = added.number();
+        }
+        return localIndex.candidates(client.clientId(), client.plainFilters());
     }
 
     private void follow(MovedClient client, AwaitedMessages.Awaited local) {

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -45,7 +47,7 @@ class UnacknowledgedIndexTest {
                         paths("a", "a0", "a.", "", "$a").stream(), Stream.of(DirectTopics.of("pump", "a")))
                 .map(UnacknowledgedIndexTest::published)
                 .toList();
-        UnacknowledgedIndex index = new UnacknowledgedIndex(items);
+        UnacknowledgedIndex<Outgoing> index = UnacknowledgedIndex.of(items);
 
         for (String filter : paths("a", "a0", "", "+", "#")) {
             if (TopicFilter.parse(filter).isPresent()) {
@@ -70,10 +72,32 @@ class UnacknowledgedIndexTest {
         Stream<Outgoing> others = IntStream.range(10, 1000)
                 .boxed()
                 .flatMap(i -> Stream.of(published("device/" + i + "/open"), published("commands/" + i)));
-        UnacknowledgedIndex index =
-                new UnacknowledgedIndex(Stream.concat(others, own.stream()).toList());
+        UnacknowledgedIndex<Outgoing> index =
+                UnacknowledgedIndex.of(Stream.concat(others, own.stream()).toList());
 
         assertThat(index.candidates("pump", List.of("commands/7", "device/7/#")))
                 .isEqualTo(own);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"+/+/%d", "+/commands/%d/#", "site%d/+/+"})
+    void aFleetCostsAboutOneComparisonPerSessionWhereverItsWildcardsAre(String filter) {
+        int devices = 1000;
+        List<Outgoing> items = IntStream.range(0, devices)
+                .mapToObj(i -> published("site" + i + "/commands/" + i))
+                .toList();
+        UnacknowledgedIndex<Outgoing> index = UnacknowledgedIndex.of(items);
+        for (int i = 0; i < devices; i++) {
+            assertThat(index.candidates("pump" + i, List.of(filter.formatted(i), "+/+", "+/firmware/#")))
+                    .containsExactly(items.get(i));
+        }
+        assertThat(index.comparisons()).isEqualTo(2 * devices);
+    }
+
+    @Test
+    void levelsBeyondTheIndexedOnesAreComparedToo() {
+        List<Outgoing> items = List.of(published("a/".repeat(20) + "x"), published("a/".repeat(20) + "y"));
+        assertThat(UnacknowledgedIndex.of(items).candidates("pump", List.of("+/".repeat(20) + "y")))
+                .containsExactly(items.get(1));
     }
 }
