@@ -13,6 +13,7 @@ import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptOwedProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptSentProto;
+import org.rmqtt.wire.KeptSentProtoOrBuilder;
 import org.rmqtt.wire.codec.WireMessages;
 
 /**
@@ -22,6 +23,8 @@ import org.rmqtt.wire.codec.WireMessages;
 public final class Inbox {
     /** A queue is short below one part in so many of the checkpoint interval. */
     private static final int SHORT_QUEUE_PARTS = 16;
+    /** There is no <em>sent</em> record, or it names messages. */
+    private static final int NO_WINDOW = -1;
 
     private final LoopInboxes loop;
 
@@ -36,6 +39,10 @@ public final class Inbox {
 
     /** The record that says which messages the client may have received. */
     private long sentRecord;
+    /** The window in that record, which is 0 if nothing was sent; or {@link #NO_WINDOW}. */
+    private int storedWindow = NO_WINDOW;
+    /** The window of a connection that has had no message yet, and so has not written it; otherwise 0. */
+    private int deferredWindow;
 
     private char lastPacketId;
     private int averageBytes;
@@ -103,6 +110,7 @@ public final class Inbox {
     /** Stores to a log from now on. */
     public void open(InboxLog newLog) {
         log = newLog;
+        storedWindow = NO_WINDOW;
         isRecovering = false;
     }
 
@@ -116,12 +124,21 @@ public final class Inbox {
         return content;
     }
 
-    void restored(long lastOrder, int packetId, long lastSentRecord, long entryBytes) {
+    void restored(long lastOrder, int packetId, long entryBytes) {
         lastPacketId = (char) packetId;
         tailBytes = entryBytes;
         order = lastOrder;
         writtenOrder = lastOrder;
-        sentRecord = lastSentRecord;
+    }
+
+    /** This is the newest <em>sent</em> record in the log. */
+    void setSent(long record, KeptSentProtoOrBuilder sent) {
+        sentRecord = record;
+        storedWindow = windowOf(sent);
+    }
+
+    private static int windowOf(KeptSentProtoOrBuilder sent) {
+        return sent.getPacketId() == 0 && sent.getCount() == 0 ? sent.getWindow() : NO_WINDOW;
     }
 
     /** Whether there is a log. */
@@ -168,6 +185,9 @@ public final class Inbox {
      * @param isUrgent false if the client is likely to acknowledge it before the journal would have it
      */
     public void append(InboxEntry entry, int packetId, boolean isUrgent) {
+        if (deferredWindow != 0) {
+            writeSent(KeptSentProto.newBuilder().setWindow(deferredWindow));
+        }
         entry.place(packetId, ++order);
         lastPacketId = packetId == 0 ? lastPacketId : (char) packetId;
         journal().add(entry, isUrgent);
@@ -191,9 +211,17 @@ public final class Inbox {
         return log != null && journal().node().current() != null;
     }
 
-    /** The client is connected, and has at most so many messages in flight. */
+    /**
+     * The client is connected, and has at most so many messages in flight. An empty inbox writes that only before its next entry, so a
+     * client that comes and goes without messages changes no record.
+     */
     public void attached(int window) {
-        writeSent(KeptSentProto.newBuilder().setWindow(window));
+        boolean defers = log != null
+                && window != storedWindow
+                && order == writtenOrder
+                && log.records().firstEntry() == RecordSet.NONE;
+        writeSent(KeptSentProto.newBuilder().setWindow(defers ? 0 : window));
+        deferredWindow = defers ? window : 0;
     }
 
     /** The client has disconnected; messages up to this packet identifier had been sent, or none if it is 0. */
@@ -202,15 +230,18 @@ public final class Inbox {
     }
 
     private void writeSent(KeptSentProto.Builder sent) {
+        deferredWindow = 0;
         if (log != null) {
             if (hasUnloadedInflight()) {
                 // the next recovery must count them again
                 sent.setWindow(Math.max(log.sentBound(), Math.max(sent.getWindow(), sent.getCount())));
             }
             log.setSentBound(Math.max(sent.getWindow(), sent.getCount()));
-            long before = sentRecord;
-            sentRecord = log.append(RawRecord.of(KeptProto.newBuilder().setSent(sent)));
-            log.drop(before);
+            if (storedWindow == NO_WINDOW || storedWindow != windowOf(sent)) {
+                long before = sentRecord;
+                setSent(log.append(RawRecord.of(KeptProto.newBuilder().setSent(sent))), sent);
+                log.drop(before);
+            }
         }
     }
 

@@ -262,6 +262,7 @@ public final class InboxLoader {
                 case SENT -> {
                     log.drop(sentRecord);
                     sentRecord = number;
+                    inbox.setSent(number, record.getSent());
                 }
                 default -> LOG.warn("Ignored record {} of an inbox: unknown record type", number);
             }
@@ -272,7 +273,7 @@ public final class InboxLoader {
         inbox.noteShared(sharedUpTo);
         long lastOrder = queue.length == 0 ? 0 : index.order(queue[queue.length - 1]);
         int lastPacketId = lastPacketId(released, checkpoint);
-        inbox.restored(Math.max(lastOrder, checkpoint.getOrder()), lastPacketId, sentRecord, entryBytes);
+        inbox.restored(Math.max(lastOrder, checkpoint.getOrder()), lastPacketId, entryBytes);
         return restoreQueue(inbox, released, releasedIds, pendingRetained, lastPacketId);
     }
 

@@ -136,4 +136,42 @@ class WorkCountTest extends ClusterScenario {
                 .as("frames and acknowledgements at 2,000 messages/s")
                 .isBetween(1L, 250L);
     }
+
+    @Test
+    void aDeviceThatReturnsUnchangedCostsOneCommandAndNoReplication() {
+        start(3);
+        SimClient device = nearby("device", 1);
+        subscribe(device, "commands/#", QoS.AT_LEAST_ONCE);
+        assertThat(measure(() -> device.drop(true))).isEqualTo(new Work(1, 0, 0));
+
+        assertThat(measure(() -> {
+                    assertThat(connect(device, 1)).isTrue();
+                    subscribe(device, "commands/#", QoS.AT_LEAST_ONCE);
+                }))
+                .isEqualTo(new Work(1, 0, 0));
+    }
+
+    @Test
+    void aReturningFleetSharesTheFramesAndFsyncsOfItsRetainedStatuses() {
+        start(3);
+        List<SimClient> fleet = IntStream.range(0, 100)
+                .mapToObj(i -> new SimClient(cluster, "device" + i, false)
+                        .withWill(QoS.AT_LEAST_ONCE)
+                        .withLatency(200))
+                .toList();
+        connectAndAnnounce(fleet);
+        fleet.forEach(device -> device.drop(true));
+
+        measure(() -> connectAndAnnounce(fleet)).assertWithin(fleet.size(), 40, 20);
+    }
+
+    private void connectAndAnnounce(List<SimClient> fleet) {
+        fleet.forEach(device -> device.connect(cluster.node(1)));
+        until("all are connected", () -> fleet.stream().allMatch(SimClient::isConnected));
+        for (SimClient device : fleet) {
+            device.subscribe("commands/" + device.id(), QoS.AT_LEAST_ONCE);
+            device.publish(new SimClient.Published("status/" + device.id(), "online", QoS.AT_LEAST_ONCE, true, 0));
+        }
+        until("all are acknowledged", () -> fleet.stream().allMatch(SimClient::isQuiet));
+    }
 }
