@@ -73,7 +73,11 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
         } else if (completion.isSuccess()) {
             SslHandler tls = ctx.pipeline().get(SslHandler.class);
             refuseRenegotiation(tls.engine());
-            next.accept(ClientCertificates.chain(tls.engine().getSession()));
+            // a session reports a missing certificate with a costly exception
+            next.accept(
+                    tls.engine().getNeedClientAuth()
+                            ? ClientCertificates.chain(tls.engine().getSession())
+                            : List.of());
             ctx.pipeline().remove(this);
         } else {
             onFailure(ctx, completion.cause());
