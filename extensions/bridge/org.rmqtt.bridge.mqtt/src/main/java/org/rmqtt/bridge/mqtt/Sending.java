@@ -6,11 +6,10 @@ import io.netty.handler.codec.mqtt.MqttConnAckVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
-import io.netty.util.collection.IntObjectHashMap;
-import io.netty.util.collection.IntObjectMap;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -73,7 +72,8 @@ final class Sending {
     private final PublishWriter writer;
     private final TwoWayRetained retained;
     private final Predicate<String> mayRetain;
-    private final IntObjectMap<Flight> flights = new IntObjectHashMap<>();
+    // with open addressing, consecutive packet identifiers would make each removal scan the whole window
+    private final Map<Integer, Flight> flights = new LinkedHashMap<>();
 
     /** The latest retained message of each remote topic, while it is in flight. */
     private final Map<String, Flight> latestRetained = new HashMap<>();
