@@ -31,6 +31,11 @@ final class Job {
         }
     }
 
+    /** A collection of waiting jobs. */
+    interface Place {
+        void remove(Job job);
+    }
+
     final WorkQueue.Lease lease;
     final Message message;
     final FailurePolicy.Attempts attempts = new FailurePolicy.Attempts();
@@ -50,7 +55,14 @@ final class Job {
 
     /** Where it waits; null unless it is {@link State#WAITING}. */
     @Nullable
-    Map<Jobs.Position, Job> line;
+    Place line;
+
+    // its neighbors in a JobList
+    @Nullable
+    Job previous;
+
+    @Nullable
+    Job next;
 
     Jobs.Position position = Jobs.Position.START;
 

@@ -24,12 +24,12 @@ final class Jobs {
     }
 
     /** Jobs that suit the same consumers, so that only the first one has to be inspected. */
-    final class Line {
+    final class Line implements Job.Place {
         private final NavigableMap<Position, Job> jobs = new TreeMap<>();
 
         void add(Job job, long dueAt) {
             job.state = Job.State.WAITING;
-            job.line = jobs;
+            job.line = this;
             job.position = new Position(dueAt, ++sequence);
             jobs.put(job.position, job);
         }
@@ -37,7 +37,7 @@ final class Jobs {
         /** The first job, if it is due. */
         @Nullable
         Job first() {
-            return after(Position.START);
+            return ifDue(jobs.firstEntry());
         }
 
         @Nullable
@@ -45,9 +45,9 @@ final class Jobs {
             return ifDue(jobs.higherEntry(position));
         }
 
-        @Nullable
-        Job last() {
-            return ifDue(jobs.lastEntry());
+        @Override
+        public void remove(Job job) {
+            jobs.remove(job.position);
         }
 
         private @Nullable Job ifDue(Map.@Nullable Entry<Position, Job> entry) {
@@ -56,7 +56,7 @@ final class Jobs {
     }
 
     /** Never delivered. */
-    final Line fresh = new Line();
+    final JobList fresh = new JobList();
 
     /** Delivered, but not known to have been tried. */
     final Line returned = new Line();
@@ -73,13 +73,13 @@ final class Jobs {
     /** Some consumers cannot receive these, so each consumer has a cursor in this line. */
     final Line restricted = new Line();
 
-    private final List<Line> lines = List.of(fresh, returned, failed, slow, forIdleConsumer, restricted);
+    private final List<Line> lines = List.of(returned, failed, slow, forIdleConsumer, restricted);
     private final QueueDefinition definition;
     private final Ticks ticks;
     private long bytes;
 
     /** For each key that has an unfinished job, the later ones. */
-    private final Map<String, Line> keys = new HashMap<>();
+    private final Map<String, JobList> keys = new HashMap<>();
 
     private final Set<Job> unfinished = new LinkedHashSet<>();
     private long sequence;
@@ -92,14 +92,14 @@ final class Jobs {
     void add(Job job) {
         unfinished.add(job);
         bytes += job.bytes();
-        Line behind = successors(job);
+        JobList behind = successors(job);
         if (behind == null && definition.isOrdered()) {
-            keys.put(definition.keyOf(job.message), new Line());
+            keys.put(definition.keyOf(job.message), new JobList());
         }
-        (behind == null ? fresh : behind).add(job, 0);
+        (behind == null ? fresh : behind).add(job);
     }
 
-    private @Nullable Line successors(Job job) {
+    private @Nullable JobList successors(Job job) {
         return definition.isOrdered() ? keys.get(definition.keyOf(job.message)) : null;
     }
 
@@ -132,6 +132,9 @@ final class Jobs {
     }
 
     boolean hasDue() {
+        if (fresh.size() > 0) {
+            return true;
+        }
         for (Line line : lines) {
             if (line.first() != null) {
                 return true;
@@ -143,7 +146,7 @@ final class Jobs {
     /** Removes a job from its line. */
     void take(Job job) {
         if (job.line != null) {
-            job.line.remove(job.position);
+            job.line.remove(job);
             job.line = null;
         }
     }
@@ -160,14 +163,14 @@ final class Jobs {
             return;
         }
         bytes -= job.bytes();
-        Line behind = successors(job);
-        if (behind != null && !behind.jobs.containsKey(job.position)) {
+        JobList behind = successors(job);
+        if (behind != null && !behind.contains(job)) {
             Job next = behind.first();
             if (next == null) {
                 keys.remove(definition.keyOf(job.message));
             } else {
                 take(next);
-                fresh.add(next, 0);
+                fresh.add(next);
             }
         }
         take(job);
@@ -176,6 +179,6 @@ final class Jobs {
 
     /** How many leases are open for jobs that the next free consumer might not get. */
     int unavailable() {
-        return unfinished.size() - fresh.jobs.size();
+        return unfinished.size() - fresh.size();
     }
 }
