@@ -54,6 +54,8 @@ final class RetainedDebt {
     /** By {@link RetainedReplay#key}, in the order of the subscriptions. */
     private final Map<Object, RetainedReplay> replays = new LinkedHashMap<>(2);
 
+    /** The first of those, or null if it has to be looked up. */
+    private RetainedReplay current;
     /** The live copies that were dropped, the last one of each topic. */
     private final Map<String, Missed> missed = new LinkedHashMap<>(0);
 
@@ -107,7 +109,7 @@ final class RetainedDebt {
         isSending = true;
         try {
             for (int i = 0; i < messages; i++) {
-                Pending next = peek(overdraft);
+                Pending next = peek(overdraft, session.context().env().currentTimeMillis());
                 Message message = next == null ? null : next.slot().cached();
                 if (message == null
                         || message.number() != next.number()
@@ -136,7 +138,7 @@ final class RetainedDebt {
         // they could be older than what a later subscription replays
         releaseLive();
         if (replays.size() > session.subscriptions() + MAX_UNSUBSCRIBED) {
-            replays.remove(filter);
+            removeReplay(filter);
         }
     }
 
@@ -161,7 +163,15 @@ final class RetainedDebt {
     }
 
     private RetainedReplay currentReplay() {
-        return replays.values().iterator().next();
+        if (current == null) {
+            current = replays.values().iterator().next();
+        }
+        return current;
+    }
+
+    private void removeReplay(Object key) {
+        replays.remove(key);
+        current = null;
     }
 
     /** A message that the client was to have was dropped, but not because it is too large. */
@@ -216,7 +226,9 @@ final class RetainedDebt {
 
     private boolean sendAll() {
         Outbound outbound = session.outbound();
-        for (Pending next = peek(account); next != null; next = peek(account)) {
+        boolean isLink = LinkIds.isLink(session.clientId());
+        long now = session.context().env().currentTimeMillis();
+        for (Pending next = peek(account, now); next != null; next = peek(account, now)) {
             Message message = next.slot().cached();
             if (message != null && message.number() != next.number()) {
                 // replaced this moment
@@ -247,7 +259,7 @@ final class RetainedDebt {
                                 1, Math.min(outbound.inflightMessages().unusedWindow(), outbound.maxQueued() / 4))) {
                     return false;
                 }
-            } else if (!LinkIds.isLink(session.clientId()) || !LinkIds.hasCrossed(message.origin())) {
+            } else if (!isLink || !LinkIds.hasCrossed(message.origin())) {
                 outbound.write(message, qos, true, next.subscriptionIds(), null, null, null, 0);
             }
         }
@@ -286,16 +298,15 @@ final class RetainedDebt {
     }
 
     /** What goes to the client next, and stays that until {@link #sent}; null if there is nothing now. */
-    private Pending peek(WorkAccount payer) {
-        long now = session.context().env().currentTimeMillis();
+    private Pending peek(WorkAccount payer, long now) {
         while (!replays.isEmpty()) {
             RetainedReplay replay = currentReplay();
             Pending next = replay.peek(now, payer);
-            if (!replay.isDone()) {
+            if (next != null || !replay.isDone()) {
                 return next;
             }
             leftToLive |= replay.hasReplaced();
-            replays.remove(replay.key());
+            removeReplay(replay.key());
             if (replay.repeat != null) {
                 add(replay.repeat);
             }

@@ -25,13 +25,17 @@ final class TrieCursor<V> implements TopicIndex.Cursor<V> {
         final @Nullable Frame<V> below;
         final int start;
         final int end;
+        /** The only character of the level, or 0. */
+        final char symbol;
+
         TrieNode<V> node;
 
-        Frame(@Nullable Frame<V> below, TrieNode<V> node, int start, int end) {
+        Frame(@Nullable Frame<V> below, TrieNode<V> node, int start, int end, char symbol) {
             this.below = below;
             this.node = node;
             this.start = start;
             this.end = end;
+            this.symbol = symbol;
         }
     }
 
@@ -54,8 +58,8 @@ final class TrieCursor<V> implements TopicIndex.Cursor<V> {
             return null;
         }
         TrieNode<V> node = frame.node;
-        boolean isMultiLevel = isLevel('#', frame.start, frame.end);
-        boolean isWildcard = isMultiLevel || isLevel('+', frame.start, frame.end);
+        boolean isMultiLevel = frame.symbol == '#';
+        boolean isWildcard = isMultiLevel || frame.symbol == '+';
         TrieNode<V> sibling = isWildcard ? node.next() : null;
         if (sibling == null) {
             top = frame.below;
@@ -77,17 +81,13 @@ final class TrieCursor<V> implements TopicIndex.Cursor<V> {
             return true;
         }
         int end = levelEnd(filter, start);
-        boolean isMultiLevel = isLevel('#', start, end);
-        TrieNode<V> child = isMultiLevel || isLevel('+', start, end)
-                ? branch.firstChild()
-                : branch.child(index, filter, start, end);
+        char symbol = end - start == 1 ? filter.charAt(start) : '\0';
+        boolean isMultiLevel = symbol == '#';
+        TrieNode<V> child =
+                isMultiLevel || symbol == '+' ? branch.firstChild() : branch.child(index, filter, start, end);
         if (child != null) {
-            top = new Frame<>(top, child, start, end);
+            top = new Frame<>(top, child, start, end, symbol);
         }
         return isMultiLevel;
-    }
-
-    private boolean isLevel(char wildcard, int start, int end) {
-        return end - start == 1 && filter.charAt(start) == wildcard;
     }
 }

@@ -115,7 +115,8 @@ public final class PublishEncoder {
         String topic = known == 0 ? message.topic() : "";
         byte[] topicBytes = bytesIfRepeated(topic);
         int propertySize = isV5 ? propertySize(message, alias, subscriptionIds) : 0;
-        int remaining = (topicBytes == null ? PropertyWriter.stringSize(topic) : topicBytes.length)
+        int topicSize = topicBytes == null ? PropertyWriter.stringSize(topic) : topicBytes.length;
+        int remaining = topicSize
                 + (packetId == 0 ? 0 : 2)
                 + (isV5 ? VariableByteInteger.size(propertySize) + propertySize : 0)
                 + message.payload().length;
@@ -125,7 +126,7 @@ public final class PublishEncoder {
         out.writeByte(header);
         VariableByteInteger.write(out, remaining);
         if (topicBytes == null) {
-            PropertyWriter.writeString(out, topic);
+            PropertyWriter.writeString(out, topic, topicSize);
         } else {
             out.writeBytes(topicBytes);
         }

@@ -117,7 +117,12 @@ public final class PropertyWriter {
      * @throws IllegalArgumentException if it is longer than 65,535 bytes
      */
     public static void writeString(ByteBuf out, String text) {
-        int size = ByteBufUtil.utf8Bytes(text);
+        writeString(out, text, stringSize(text));
+    }
+
+    /** The same for a string whose {@link #stringSize} is known. */
+    public static void writeString(ByteBuf out, String text, int stringSize) {
+        int size = stringSize - Short.BYTES;
         if (size > Topics.MAX_BYTES) {
             throw new IllegalArgumentException("a string of " + size + " bytes is too long for MQTT");
         }
