@@ -25,8 +25,15 @@ final class Brokers {
     /** Separates the variant from the source tree in the name of a baseline. */
     private static final String OF = " of ";
 
-    /** The variants that need no plug-in, and so run on every release. */
-    private static final Set<String> PLAIN = Set.of("rmqtt", "rmqtt-small", "rmqtt-cold", "rmqtt-new");
+    /** The variants that a baseline runs too. */
+    private static final Set<String> WITH_BASELINE =
+            Set.of("rmqtt", "rmqtt-small", "rmqtt-cold", "rmqtt-new", "rmqtt-bridge", "rmqtt-queue");
+
+    private static final Map<String, Map<String, String>> PLUGINS = Map.of(
+            "rmqtt-bridge",
+            Map.of("rmqtt-bridge-egress-mqtt", "", "rmqtt-bridge-egress-kafka", "", "rmqtt-bridge-egress-sql", ""),
+            "rmqtt-queue",
+            QueueWorkloads.PLUGINS);
 
     private final Path home;
     private final Path folder;
@@ -60,17 +67,7 @@ final class Brokers {
                 case "rmqtt" -> brokers.add(rmqtt(name, port, Map.of()));
                 case "rmqtt-ram" ->
                     brokers.add(rmqtt(name, port, Map.of("rmqtt-session-storage", "storage.type = \"ram\"\n")));
-                case "rmqtt-bridge" ->
-                    brokers.add(rmqtt(
-                            name,
-                            port,
-                            Map.of(
-                                    "rmqtt-bridge-egress-mqtt",
-                                    "",
-                                    "rmqtt-bridge-egress-kafka",
-                                    "",
-                                    "rmqtt-bridge-egress-sql",
-                                    "")));
+                case "rmqtt-bridge" -> brokers.add(rmqtt(name, port, PLUGINS.get(name)));
                 case "rmqtt-queue", "rmqtt-queue-512m" -> brokers.add(rmqtt(name, port, QueueWorkloads.PLUGINS));
                 case "rmqtt-link-512m" ->
                     brokers.add(rmqtt(name, port, Map.of("rmqtt-link", "", "rmqtt-bridge-egress-mqtt", "")));
@@ -93,15 +90,20 @@ final class Brokers {
         return brokers;
     }
 
-    /** The plain variants among these names, as another source tree has built them. */
+    /** The variants among these names that have a baseline, as another source tree has built them. */
     List<BrokerUnderTest> baselines(Path otherHome, List<String> names) throws IOException {
         List<BrokerUnderTest> brokers = new ArrayList<>();
         for (String name : names) {
-            if (PLAIN.contains(name)) {
-                brokers.add(rmqtt(otherHome, name + OF + otherHome.getFileName(), next++, Map.of()));
+            if (WITH_BASELINE.contains(name)) {
+                brokers.add(
+                        rmqtt(otherHome, baselineName(name, otherHome), next++, PLUGINS.getOrDefault(name, Map.of())));
             }
         }
         return brokers;
+    }
+
+    static String baselineName(String variant, Path tree) {
+        return variant + OF + tree.getFileName();
     }
 
     /** The name of a broker, without the source tree if it is a baseline. */

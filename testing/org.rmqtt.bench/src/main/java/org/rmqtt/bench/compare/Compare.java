@@ -59,7 +59,8 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--only",
             split = ",",
-            description = "Workloads to run, by name or by first word (default: all but neighbors, which runs alone)")
+            description =
+                    "Workloads to run, by name or by first word (default: all but neighbors and secured-fleet, which run alone)")
     private List<String> only;
 
     @Option(
@@ -141,6 +142,9 @@ public final class Compare implements Callable<Integer> {
         if (only != null && only.contains(Neighbors.NAME)) {
             return runNeighbors();
         }
+        if (only != null && only.contains(SecuredFleet.NAME)) {
+            return runSecuredFleet();
+        }
         if (isQuick) {
             peers = List.of(
                     "rmqtt",
@@ -164,7 +168,7 @@ public final class Compare implements Callable<Integer> {
                 : only.stream().flatMap(name -> family(all.keySet(), name)).toList();
         if (!all.keySet().containsAll(names)) {
             throw new IllegalArgumentException("unknown workload; expected one of " + String.join(", ", all.keySet())
-                    + (external.isEmpty() ? ", " + Neighbors.NAME : ""));
+                    + (external.isEmpty() ? ", " + Neighbors.NAME + ", " + SecuredFleet.NAME : ""));
         }
         Path folder = Files.createTempDirectory("rmqtt-bench");
         Brokers known = new Brokers(home.toAbsolutePath().normalize(), folder, heap);
@@ -214,6 +218,35 @@ public final class Compare implements Callable<Integer> {
             return 1;
         }
         ProcessFolders.delete(directory);
+        return 0;
+    }
+
+    private int runSecuredFleet() throws IOException {
+        List<String> selected =
+                spec.commandLine().getParseResult().hasMatchedOption("--peers") ? peers : SecuredFleet.PEERS;
+        if (only.size() > 1 || isQuick || !brokerOptions.isEmpty() || !SecuredFleet.PEERS.containsAll(selected)) {
+            throw new IllegalArgumentException(
+                    "secured-fleet cannot be combined with other workloads, --broker or --quick, and its peers are "
+                            + String.join(", ", SecuredFleet.PEERS));
+        }
+        Map<String, Path> trees = new LinkedHashMap<>();
+        for (String peer : selected) {
+            trees.put(peer, home);
+            if (peer.startsWith("rmqtt")) {
+                baselines.forEach(tree -> trees.put(Brokers.baselineName(peer, tree), tree));
+            }
+        }
+        SecuredFleet fleet = new SecuredFleet(home.toAbsolutePath(), heap, seconds);
+        FigureTable table = new FigureTable(SecuredFleet.NAME, List.copyOf(trees.keySet()));
+        for (int round = 1; round <= rounds; round++) {
+            for (Map.Entry<String, Path> broker : trees.entrySet()) {
+                Map<String, Double> results = fleet.run(
+                        Brokers.variant(broker.getKey()), broker.getValue().toAbsolutePath());
+                table.add(broker.getKey(), results);
+                say(SecuredFleet.NAME + " round " + round + " " + broker.getKey(), results);
+            }
+        }
+        table.print();
         return 0;
     }
 

@@ -18,6 +18,7 @@ import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jetbrains.annotations.Nullable;
 
 /**
  * Loopback connections on their own event loop. Other threads call only {@link #start}, {@link #execute}, {@link #close} and the
@@ -74,13 +76,18 @@ public final class Fleet implements AutoCloseable {
 
     /** Opens a socket, and sends nothing. */
     public CompletableFuture<Device> open(int port) {
+        return open(
+                new InetSocketAddress(NetUtil.LOCALHOST4, port),
+                bootstrap.config().localAddress());
+    }
+
+    CompletableFuture<Device> open(InetSocketAddress broker, @Nullable SocketAddress source) {
         CompletableFuture<Device> opened = new CompletableFuture<>();
         if (isClosed) {
             return opened;
         }
-        ChannelFuture connecting = bootstrap
-                .handler(new ChannelInboundHandlerAdapter())
-                .connect(new InetSocketAddress(NetUtil.LOCALHOST4, port));
+        ChannelFuture connecting =
+                bootstrap.handler(new ChannelInboundHandlerAdapter()).connect(broker, source);
         Channel channel = connecting.channel();
         channels.add(channel);
         connecting.addListener(result -> {

@@ -29,6 +29,7 @@ public final class Packets {
     private static final int NO_KEEP_ALIVE = 0;
     private static final int CLEAN_SESSION = 0x02;
     private static final int WILL_WITH_QOS_1 = 0x0C;
+    private static final int WILL_RETAIN = 0x20;
     private static final int USER_AND_PASSWORD = 0xC0;
 
     private Packets() {}
@@ -47,6 +48,12 @@ public final class Packets {
 
     public static byte[] login(String clientId, String user, String password) {
         return connectWith(CLEAN_SESSION | USER_AND_PASSWORD, clientId, user, password);
+    }
+
+    /** A persistent session whose client id is its user name, with a retained will. */
+    static byte[] connectDevice(String name, String password, String willTopic) {
+        return connectWith(
+                USER_AND_PASSWORD | WILL_WITH_QOS_1 | WILL_RETAIN, name, willTopic, "offline", name, password);
     }
 
     private static byte[] connectWith(int flags, String... fields) {

@@ -1,0 +1,176 @@
+package org.rmqtt.bench.compare;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.rmqtt.bench.load.BrokerCpu;
+import org.rmqtt.bench.load.ProcessFolders;
+import org.rmqtt.bench.load.SecuredLoad;
+
+/** Brokers on the files of {@code rmqttd init} and {@code rmqttd passwd --generate}. Only their addresses are changed, to loopback. */
+final class SecuredSite implements AutoCloseable {
+    private static final int TLS_PORT = 21_783;
+    private static final int TIMEOUT_SECONDS = 120;
+    private static final String INSTALL_DIR = "/etc/rmqtt-bench";
+
+    private final Path home;
+    private final Path directory;
+    private final List<String> hosts;
+    private final List<SecuredLoad.Login> logins;
+    private final List<ProcessBuilder> commands = new ArrayList<>();
+    private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private String readyLine = "Banner RMQTT";
+
+    /** Writes the files with the build in {@code home}. */
+    SecuredSite(Path home, int nodes, int devices) throws IOException {
+        this.home = home;
+        directory = Files.createTempDirectory("rmqtt-fleet");
+        hosts = IntStream.rangeClosed(1, nodes).mapToObj(i -> "127.0.2." + i).toList();
+        if (nodes == 1) {
+            rmqttd("init", hosts.get(0), "--host", hosts.get(0));
+        } else {
+            rmqttd("init", ".", "--nodes", String.join(",", hosts), "--install-dir", INSTALL_DIR);
+        }
+        Files.write(
+                directory.resolve("names"),
+                IntStream.range(0, devices).mapToObj(i -> "device-" + i).toList());
+        logins = rmqttd("passwd", file(0, "passwd").toString(), "--generate", "--names", "names")
+                .lines()
+                .map(line -> line.split(":", 2))
+                .map(line -> new SecuredLoad.Login(line[0], line[1]))
+                .toList();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> processes.forEach(Process::destroyForcibly)));
+    }
+
+    private String rmqttd(String... arguments) throws IOException {
+        Path errors = directory.resolve("errors");
+        ProcessBuilder command = new ProcessBuilder(home.resolve("run/rmqttd").toString());
+        command.command().addAll(List.of(arguments));
+        Process process = command.directory(directory.toFile())
+                .redirectError(errors.toFile())
+                .start();
+        process.getOutputStream().close();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException("rmqttd " + arguments[0] + " failed: " + Files.readString(errors));
+        }
+        return output;
+    }
+
+    private Path file(int node, String name) {
+        return directory.resolve(hosts.get(node)).resolve(name);
+    }
+
+    SecuredLoad newLoad() throws IOException {
+        Path authority = file(0, "ca.pem");
+        return new SecuredLoad(logins, Files.exists(authority) ? authority : directory.resolve("ca.pem"));
+    }
+
+    /** Lets the nodes run the build in a source tree. */
+    void useBuild(Path tree, String javaOptions) throws IOException {
+        for (int node = 0; node < hosts.size(); node++) {
+            Path config = file(node, "rmqtt.toml");
+            Files.writeString(
+                    config,
+                    Files.readString(config)
+                                    .replace(INSTALL_DIR, file(node, "").toString())
+                                    .replace("0.0.0.0:8883", hosts.get(node) + ":" + TLS_PORT)
+                            + "http.laddr = '127.0.0.1:0'\n");
+            Files.copy(file(0, "passwd"), file(node, "passwd"), StandardCopyOption.REPLACE_EXISTING);
+            ProcessBuilder command = new ProcessBuilder(
+                    tree.resolve("run/rmqttd").toString(),
+                    "-f",
+                    config.toString(),
+                    "--data-dir",
+                    file(node, "data").toString());
+            command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+            command.environment().put("RMQTT_JAVA_OPTS", javaOptions);
+            commands.add(command);
+        }
+    }
+
+    /** Lets the single node be Mosquitto, with the same certificate and hashes. It cannot read the bcrypt hash of the first user. */
+    void useMosquitto() throws IOException {
+        Files.write(
+                file(0, "passwd"),
+                Files.readAllLines(file(0, "passwd")).stream().skip(1).toList());
+        Files.write(
+                file(0, "mosquitto.conf"),
+                List.of(
+                        "listener " + TLS_PORT + " " + hosts.get(0),
+                        "certfile server.pem",
+                        "keyfile server.key",
+                        "password_file passwd",
+                        "persistence true",
+                        "max_inflight_messages 64",
+                        "max_queued_messages 100000",
+                        "set_tcp_nodelay true",
+                        "connection_messages false",
+                        "user " + System.getProperty("user.name")));
+        commands.add(new ProcessBuilder("/usr/sbin/mosquitto", "-c", "mosquitto.conf"));
+        readyLine = " running";
+    }
+
+    /** Returns when all nodes accept clients. */
+    void start() throws IOException {
+        for (int node = 0; node < hosts.size(); node++) {
+            processes.add(commands.get(node)
+                    .directory(file(node, "").toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(file(node, "output").toFile())
+                    .start());
+        }
+        long start = System.nanoTime();
+        for (int node = 0; node < hosts.size(); node++) {
+            while (!output(node).contains(readyLine)) {
+                if (!processes.get(node).isAlive()
+                        || System.nanoTime() - start > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
+                    throw new IOException("a broker failed to start: " + output(node));
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            }
+        }
+    }
+
+    private String output(int node) throws IOException {
+        return Files.readString(file(node, "output"), StandardCharsets.ISO_8859_1);
+    }
+
+    /** Shuts the nodes down gracefully. */
+    void stop() {
+        processes.forEach(Process::destroy);
+        processes.forEach(process ->
+                process.onExit().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join());
+        processes.clear();
+    }
+
+    void killFirstNode() {
+        processes.remove(0).destroyForcibly().onExit().join();
+    }
+
+    List<InetSocketAddress> addresses() {
+        return hosts.stream().map(host -> new InetSocketAddress(host, TLS_PORT)).toList();
+    }
+
+    /** Of the running nodes. */
+    BrokerCpu cpu() {
+        return new BrokerCpu(processes.stream().map(Process::pid).toList());
+    }
+
+    @Override
+    public void close() throws IOException {
+        while (!processes.isEmpty()) {
+            killFirstNode();
+        }
+        ProcessFolders.delete(directory);
+    }
+}
