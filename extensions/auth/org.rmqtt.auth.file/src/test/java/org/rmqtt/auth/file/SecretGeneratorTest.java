@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +26,11 @@ import org.rmqtt.support.hash.HashKind;
 class SecretGeneratorTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(output, true, ISO_8859_1);
-    private final PasswordFile file;
-    private final Path list;
+    private PasswordFile file;
+    private Path list;
 
-    SecretGeneratorTest(@TempDir Path directory) {
+    @BeforeEach
+    void nameFiles(@TempDir Path directory) {
         file = new PasswordFile(directory.resolve("passwd"));
         list = directory.resolve("names.txt");
     }
