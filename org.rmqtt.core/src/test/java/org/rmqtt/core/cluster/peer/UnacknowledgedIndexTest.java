@@ -91,7 +91,7 @@ class UnacknowledgedIndexTest {
             assertThat(index.candidates("pump" + i, List.of(filter.formatted(i), "+/+", "+/firmware/#")))
                     .containsExactly(items.get(i));
         }
-        assertThat(index.comparisons()).isEqualTo(2 * devices);
+        assertThat(index.comparisons()).isEqualTo(2L * devices);
     }
 
     @Test

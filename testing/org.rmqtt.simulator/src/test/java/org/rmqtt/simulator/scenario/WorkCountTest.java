@@ -54,6 +54,12 @@ class WorkCountTest extends ClusterScenario {
                 after.fsyncs() - before.fsyncs());
     }
 
+    /** Some seconds after a write, the nodes persist the new version of that storage. */
+    private void awaitWitnesses() {
+        settle();
+        settle();
+    }
+
     private SimClient nearby(String id, long node) {
         SimClient client = new SimClient(cluster, id, false).withLatency(200);
         connect(client, node);
@@ -95,6 +101,7 @@ class WorkCountTest extends ClusterScenario {
         List<SimClient> publishers = pairs(1, 2);
         publishOnEach(publishers, 1, QoS.AT_LEAST_ONCE);
 
+        awaitWitnesses();
         assertThat(publishOnEach(publishers, 1, QoS.AT_LEAST_ONCE)).isEqualTo(new Work(0, 2, 0));
     }
 
@@ -142,6 +149,7 @@ class WorkCountTest extends ClusterScenario {
         start(3);
         SimClient device = nearby("device", 1);
         subscribe(device, "commands/#", QoS.AT_LEAST_ONCE);
+        awaitWitnesses();
         assertThat(measure(() -> device.drop(true))).isEqualTo(new Work(1, 0, 0));
 
         assertThat(measure(() -> {
