@@ -64,7 +64,7 @@ public enum DataFormat {
     UPLOADED_JARS(BrokerState.SHARES_SETTINGS, "06e2336e", "JarStore", "JarReceiver", "JarEndpoints"),
     BRIDGE_POSITIONS(BrokerState.SHARES_SETTINGS, "a9a9d7f4", "SubscriptionFile", "PositionLog"),
     OVERRIDES(BrokerState.BACKFILLS, "1f10ef42", "load/Overrides", "StateFile", "LegacyOverrides"),
-    USERS(BrokerState.BACKFILLS, "6f9589fb", "auth/file/PasswordFile", "UserOverrides"),
+    USERS(BrokerState.BACKFILLS, "4bd842ce", "auth/file/PasswordFile", "UserOverrides"),
     REVOCATION_LISTS(BrokerState.BACKFILLS, "2c7f21a7", "CrlHistoryFile"),
     ACME_STATE(BrokerState.BACKFILLS, "466d3c5e", "AcmeState", "AccountKey", "acme/StateStore", "acme/PeerExchange"),
     REQUIRED_PLUGINS(BrokerState.BACKFILLS, "56e75671", "RequiredPlugins"),
