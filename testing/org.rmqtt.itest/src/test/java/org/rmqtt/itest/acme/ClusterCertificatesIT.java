@@ -60,7 +60,7 @@ class ClusterCertificatesIT {
         password = InitNode.password(rmqttd("init site --nodes 127.0.0.1,127.0.0.2,127.0.0.3"
                 + " --acme --accept-terms --host localhost --acme-url " + pebble.url()));
         rmqttd("cert listen site");
-        // the CA reaches only node 3, which is never the first one to order
+        // the CA reaches only node 3, which therefore answers the challenge for the renewal of another node
         List<Integer> challengePorts =
                 List.of(BrokerProcess.freePort(), BrokerProcess.freePort(), pebble.challengePort);
         for (int id = 1; id <= 3; id++) {
@@ -72,6 +72,8 @@ class ClusterCertificatesIT {
         nodes.forEach(InitNode::awaitStart);
         awaitTheSameCertificate();
         assertThat(pebble.issued()).isOne();
+        // the first order comes from whichever node has finished starting first
+        int afterFirstOrder = nodes.get(2).process().output().length();
 
         addFourthNode();
         X509Certificate shared = awaitTheSameCertificate();
@@ -80,8 +82,8 @@ class ClusterCertificatesIT {
         for (InitNode node : nodes) {
             assertThat(node.process().output()).doesNotContain("Failed to obtain", "PRIVATE KEY");
         }
-        assertThat(nodes.stream().filter(node -> node.process().output().contains("Ordering a certificate")))
-                .doesNotContain(nodes.get(2), nodes.get(3));
+        assertThat(nodes.get(2).process().output().substring(afterFirstOrder)).doesNotContain("Ordering a certificate");
+        assertThat(nodes.get(3).process().output()).doesNotContain("Ordering a certificate");
         restartOrdersNothing();
     }
 
