@@ -39,7 +39,7 @@ public enum DataFormat {
             "JoinHeartbeat",
             "DiskReports",
             "Witnesses"),
-    OPERATOR_QUERIES(BrokerState.FIRST_LEVEL, "5a6ec3d8", "NodeQueries", "shell/AllNodes", "DriftWatch"),
+    OPERATOR_QUERIES(BrokerState.FIRST_LEVEL, "349a5aba", "NodeQueries", "shell/AllNodes", "DriftWatch"),
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "3e48f80f", "broadcast.proto"),
     CONSOLE_PASSWORD(BrokerState.FIRST_LEVEL, "3ef2267a", "ConsolePassword"),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL, "e7904171", "HistoryFile"),

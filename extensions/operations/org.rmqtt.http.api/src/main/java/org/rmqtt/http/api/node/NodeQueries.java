@@ -42,6 +42,11 @@ public final class NodeQueries {
     /** How long a request waits for a node that is known to be unresponsive. */
     private static final long GRACE_MILLIS = 250;
 
+    /** How earlier releases answer an unknown query that names no plug-in. */
+    private static final String LEGACY_UNSUPPORTED =
+            "Cannot invoke \"com.google.gson.JsonElement.getAsString()\" because"
+                    + " the return value of \"com.google.gson.JsonObject.get(String)\" is null";
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeQueries.class);
 
     private final long self;
@@ -159,7 +164,8 @@ public final class NodeQueries {
                     return answer;
                 })
                 .thenCompose(answer -> CompletableFuture.supplyAsync(
-                        () -> opened(Json.parse(answer).getAsJsonObject()), LargeReplies.forBytes(answer.length)));
+                        () -> opened(what, Json.parse(answer).getAsJsonObject()),
+                        LargeReplies.forBytes(answer.length)));
     }
 
     private CompletableFuture<byte[]> send(long node, String what, JsonObject with) {
@@ -237,10 +243,16 @@ public final class NodeQueries {
         return done.get(Failures.PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static JsonElement opened(JsonObject answer) {
+    static ApiException unsupported(String what) {
+        return ApiException.bad("unsupported request between nodes: " + what);
+    }
+
+    private static JsonElement opened(String what, JsonObject answer) {
         if (answer.has("error")) {
-            throw new ApiException(
-                    answer.get("status").getAsInt(), answer.get("error").getAsString());
+            String error = answer.get("error").getAsString();
+            throw error.equals(LEGACY_UNSUPPORTED)
+                    ? unsupported(what)
+                    : new ApiException(answer.get("status").getAsInt(), error);
         }
         return answer.get("answer");
     }

@@ -89,6 +89,9 @@ public final class PluginActions {
         if (what.equals("plugins")) {
             return Json.array(registry.plugins().stream().map(this::show).toList());
         }
+        if (!with.has("plugin")) {
+            throw NodeQueries.unsupported(what);
+        }
         String name = with.get("plugin").getAsString();
         PluginView view = view(name);
         switch (what) {
@@ -115,7 +118,7 @@ public final class PluginActions {
                 registry.stop(name);
                 return new JsonPrimitive(true);
             default:
-                throw ApiException.bad("unsupported request between nodes: " + what);
+                throw NodeQueries.unsupported(what);
         }
     }
 

@@ -2,6 +2,7 @@ package org.rmqtt.http.api.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.rmqtt.api.throttle.ThrottleReason.FAN_OUT;
 import static org.rmqtt.api.throttle.ThrottleReason.HANDSHAKES;
 
@@ -58,10 +59,7 @@ class ThrottleEndpointTest {
         assertThatThrownBy(() -> get(Map.of("reason", "flood"))).hasMessageContaining("must be one of packet_flood,");
     }
 
-    @Test
-    void ranksAcrossNodesAndNamesThoseThatCannotAnswer() {
-        Map<Long, String> peers =
-                Map.of(2L, "{answer: {items: [{score: 0.5}]}}", 3L, "{status: 400, error: unsupported}");
+    private void answerWith(Map<Long, String> peers) {
         queries.use((PeerNetwork) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {PeerNetwork.class},
@@ -71,6 +69,23 @@ class ThrottleEndpointTest {
                         CompletableFuture.completedFuture(Json.bytes(JsonParser.parseString(peers.get(arguments[0]))));
                     default -> null;
                 }));
+    }
+
+    @Test
+    void explainsTheErrorOfAnEarlierReleaseForAnUnknownQuery() {
+        Throwable legacy = catchThrowable(() -> new JsonObject().get("plugin").getAsString());
+        answerWith(
+                Map.of(2L, Json.of("status", 500, "error", legacy.getMessage()).toString()));
+        assertThat(queries.ask(2, "refusals")
+                        .toCompletableFuture()
+                        .handle((answer, failure) -> failure)
+                        .join())
+                .hasRootCauseMessage("unsupported request between nodes: refusals");
+    }
+
+    @Test
+    void ranksAcrossNodesAndNamesThoseThatCannotAnswer() {
+        answerWith(Map.of(2L, "{answer: {items: [{score: 0.5}]}}", 3L, "{status: 400, error: unsupported}"));
 
         JsonObject reply = get(Map.of("limit", "2"));
 
