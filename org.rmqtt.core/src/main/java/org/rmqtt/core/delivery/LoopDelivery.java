@@ -462,7 +462,10 @@ public final class LoopDelivery {
     /** The steps that a message adds for each offline session. */
     int offlineSteps(Message message) {
         NodeJournal node = persistence.journal().node();
-        return message.qos() != QoS.AT_MOST_ONCE && node.loops() != 0 ? Steps.OFFLINE_DELIVERY : 0;
+        if (message.qos() == QoS.AT_MOST_ONCE || node.loops() == 0) {
+            return 0;
+        }
+        return node.isReplicated() ? Steps.OFFLINE_DELIVERY : Steps.UNREPLICATED_OFFLINE_DELIVERY;
     }
 
     private long offlineSteps(Message message, Match matched) {

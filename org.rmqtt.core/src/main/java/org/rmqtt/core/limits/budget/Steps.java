@@ -17,6 +17,9 @@ public final class Steps {
     /** What a delivery to an offline session adds: its record is written, replicated and confirmed. */
     public static final int OFFLINE_DELIVERY = 128;
 
+    /** The same on a node that only writes the record. */
+    public static final int UNREPLICATED_OFFLINE_DELIVERY = 16;
+
     /** A message with more subscribers than this counts as a fan-out. */
     public static final long MIN_FAN_OUT = 16;
 

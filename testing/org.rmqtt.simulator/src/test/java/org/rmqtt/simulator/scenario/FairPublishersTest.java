@@ -99,9 +99,10 @@ class FairPublishersTest extends ClusterScenario {
         until("nothing is dropped", () -> reader.deliveries().size() == 1000);
     }
 
-    @Test
-    void aFanOutIsChargedForPersistingToOfflineSessions() {
-        start(1);
+    @ParameterizedTest
+    @CsvSource({"1," + Steps.UNREPLICATED_OFFLINE_DELIVERY, "3," + Steps.OFFLINE_DELIVERY})
+    void aFanOutIsChargedForPersistingToOfflineSessions(int nodes, long stepsPerSession) {
+        start(nodes);
         IntStream.range(0, 300).forEach(i -> offlineSubscriber("device" + i, "t"));
         settle();
         SessionLoop loop = cluster.node(1).process().all().get(0);
@@ -112,7 +113,7 @@ class FairPublishersTest extends ClusterScenario {
                     return delivery.takeWork();
                 },
                 loop));
-        assertThat(steps).isGreaterThan(300L * Steps.OFFLINE_DELIVERY);
+        assertThat(steps).isStrictlyBetween(300 * stepsPerSession, 2 * 300 * stepsPerSession);
     }
 
     @Test
