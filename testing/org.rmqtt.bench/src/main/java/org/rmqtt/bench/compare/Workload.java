@@ -320,6 +320,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
             broker.settle();
             figures.put("sent per CPU-second, first", load.get());
             figures.put("sent per CPU-second, later", load.get());
+            figures.put("sent per CPU-second, sustained", load.sustain(seconds));
         }
         return figures;
     }

@@ -1,6 +1,7 @@
 package org.rmqtt.bench.load;
 
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /** Very many retained messages, and clients that subscribe to all of them. */
 public final class RetainedLoad extends SteppedLoad {
@@ -52,5 +53,16 @@ public final class RetainedLoad extends SteppedLoad {
             awaitReceived(expected);
         }
         return (double) SUBSCRIBERS * messages / (cpu.seconds() - before);
+    }
+
+    /** Repeats {@link #get}, which can be so short that one garbage collection or compilation halves its result. */
+    public double sustain(int seconds) throws IOException {
+        long start = System.nanoTime();
+        long receivedBefore = received();
+        double cpuBefore = cpu.seconds();
+        do {
+            get();
+        } while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(seconds));
+        return (received() - receivedBefore) / (cpu.seconds() - cpuBefore);
     }
 }
