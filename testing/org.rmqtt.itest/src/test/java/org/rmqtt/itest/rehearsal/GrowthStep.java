@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
@@ -125,7 +126,9 @@ final class GrowthStep {
             other.call("PUT", "/nodes/" + node.id() + "/drain", null);
             assertThat(node.awaitExit()).as("exit code after a drain").isZero();
             stage.site().nodes.remove(node);
-            other.call("DELETE", "/cluster/nodes/" + node.id(), null);
+            Api.Answer answer = other.api().call("DELETE", "/cluster/nodes/" + node.id(), null);
+            // a removal that outlasts the request continues
+            assertThat(answer.status()).as(answer.text()).isIn(200, 504);
             until(
                     node.name + " is removed",
                     () -> Model.metric(stage.view(other), "members")
