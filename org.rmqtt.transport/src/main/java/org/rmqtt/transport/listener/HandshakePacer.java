@@ -15,8 +15,7 @@ import org.rmqtt.api.throttle.ThrottleReporter;
  * turns. Confined to one loop.
  */
 final class HandshakePacer {
-    /** The clients of one turn share an fsync and a log entry. Half of the steps take a signature. */
-    static final int STEPS_PER_TURN = 16;
+    static final int STEPS_PER_TURN = 4;
 
     /** From this backlog on, the newest handshakes go first: the oldest would time out before they complete. */
     static final int LONG_BACKLOG = 1024;

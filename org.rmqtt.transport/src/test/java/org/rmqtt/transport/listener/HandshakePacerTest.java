@@ -29,9 +29,7 @@ class HandshakePacerTest {
     }
 
     private List<EmbeddedChannel> flood() {
-        return IntStream.range(0, 25 * HandshakePacer.STEPS_PER_TURN)
-                .mapToObj(port -> hello(1, port))
-                .toList();
+        return IntStream.range(0, 100).mapToObj(port -> hello(1, port)).toList();
     }
 
     @Test
@@ -63,7 +61,7 @@ class HandshakePacerTest {
         }
         assertThat(socket.inboundMessages())
                 .extracting(datagram -> ((DatagramPacket) datagram).sender().getPort())
-                .containsExactly(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 100);
+                .containsExactly(0, 1, 2, 3, 100);
     }
 
     @Test
