@@ -107,6 +107,8 @@ class AuthSqlIT {
         List<String> options = List.of(
                 "--no-defaults",
                 "--datadir=" + data.resolve("db"),
+                // At its start, MariaDB deletes the temporary tables of all servers that share this directory.
+                "--tmpdir=" + data,
                 "--user=" + System.getProperty("user.name"),
                 "--innodb-log-file-size=4M");
         Tools.run(

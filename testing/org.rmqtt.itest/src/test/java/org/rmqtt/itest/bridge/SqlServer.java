@@ -24,6 +24,8 @@ final class SqlServer implements AutoCloseable {
         this.directory = directory;
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
         String user = System.getProperty("user.name");
+        // At their start, MariaDB and MySQL delete the temporary tables of all servers that share a tmpdir.
+        String isolated = " --no-defaults --datadir=" + directory + "/db --tmpdir=" + directory + " --user=" + user;
         if (isPostgres()) {
             // it refuses to run as root
             String bin = (user.equals("root") ? "setpriv --reuid=nobody --regid=nogroup --clear-groups " : "")
@@ -38,8 +40,7 @@ final class SqlServer implements AutoCloseable {
                                     .split(" ")))
                     .start();
         } else if (kind.equals("mysql")) {
-            String mysqld = Tools.server(kind).resolve("bin/mysqld") + " --no-defaults --mysqlx=0 --datadir="
-                    + directory + "/db --user=" + user;
+            String mysqld = Tools.server(kind).resolve("bin/mysqld") + isolated + " --mysqlx=0";
             Tools.run(directory, (mysqld + " --initialize-insecure").split(" "));
             String init =
                     "CREATE DATABASE IF NOT EXISTS test;\nCREATE USER IF NOT EXISTS rmqtt@'127.0.0.1' IDENTIFIED BY 'db-secret';\n"
@@ -49,8 +50,7 @@ final class SqlServer implements AutoCloseable {
             server = new Server(directory, "ready for connections", Map.of(), List.of((mysqld + options).split(" ")))
                     .start();
         } else {
-            String options = " --no-defaults --datadir=" + directory
-                    + "/db --innodb-log-file-size=16M --character-set-server=utf8mb4 --user=" + user;
+            String options = isolated + " --innodb-log-file-size=16M --character-set-server=utf8mb4";
             Tools.run(directory, ("mariadb-install-db" + options).split(" "));
             server = new Server(
                             directory,
