@@ -43,7 +43,7 @@ final class Agent implements Handover.Listener {
     private final Map<Integer, Member> membersById = new HashMap<>();
 
     /** Those that have neither ended nor timed out. */
-    private final Set<Handover> active = new LinkedHashSet<>();
+    private final LinkedSet<Handover> active = new LinkedSet<>();
 
     /** The timeouts and ends of deliveries, from the consumers' loops. */
     private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
@@ -237,8 +237,11 @@ final class Agent implements Handover.Listener {
         links.remove(link.node());
         cleared.remove(link);
         link.close();
-        active.stream().filter(handover -> handover.link == link).forEach(Handover::withdraw);
-        active.removeIf(handover -> handover.link == link);
+        for (Handover handover :
+                active.stream().filter(each -> each.link == link).toList()) {
+            handover.withdraw();
+            active.remove(handover);
+        }
     }
 
     /** The plug-in stops, or the queue is reconfigured. */

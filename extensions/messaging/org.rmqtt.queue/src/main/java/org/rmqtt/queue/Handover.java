@@ -11,7 +11,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.UserProperty;
 
 /** A delivery on its consumer's node. The methods of the interface run on the consumer's loop, and the others on the queue's. */
-final class Handover implements QueueConsumer.Delivery {
+final class Handover extends LinkedSet.Element<Handover> implements QueueConsumer.Delivery {
     /** The user property that counts the deliveries of a message, from 1. */
     static final String COUNT = "delivery-count";
 

@@ -9,7 +9,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.retry.FailurePolicy;
 
 /** A leased message, until it is processed or is a dead letter. */
-final class Job {
+final class Job extends LinkedSet.Element<Job> {
     enum State {
         WAITING,
         IN_FLIGHT,

@@ -1,12 +1,10 @@
 package org.rmqtt.queue;
 
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
@@ -81,7 +79,7 @@ final class Jobs {
     /** For each key that has an unfinished job, the later ones. */
     private final Map<String, JobList> keys = new HashMap<>();
 
-    private final Set<Job> unfinished = new LinkedHashSet<>();
+    private final LinkedSet<Job> unfinished = new LinkedSet<>();
     private long sequence;
 
     Jobs(QueueDefinition definition, Ticks ticks) {
