@@ -1,7 +1,6 @@
 package org.rmqtt.itest.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
@@ -126,13 +124,7 @@ final class GrowthStep {
             other.call("PUT", "/nodes/" + node.id() + "/drain", null);
             assertThat(node.awaitExit()).as("exit code after a drain").isZero();
             stage.site().nodes.remove(node);
-            Api.Answer answer = other.api().call("DELETE", "/cluster/nodes/" + node.id(), null);
-            // a removal that outlasts the request continues
-            assertThat(answer.status()).as(answer.text()).isIn(200, 504);
-            until(
-                    node.name + " is removed",
-                    () -> Model.metric(stage.view(other), "members")
-                            == stage.site().nodes.size());
+            NodeSteps.removeFromLists(stage, node, other);
             Site.awaitReplicated(other);
         });
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
 /** Restarts, membership changes and restores, as the manual describes them. */
@@ -97,9 +98,17 @@ final class NodeSteps {
             stage.site().nodes.remove(node);
             stage.site().publishAddresses();
             if (stage.site().deployment == Deployment.LISTS) {
-                other.call("DELETE", "/cluster/nodes/" + node.id(), null);
+                removeFromLists(stage, node, other);
             }
         });
+    }
+
+    /** Removes a drained node through the API of another. A removal continues after its request has timed out. */
+    static void removeFromLists(Stage stage, Node node, Node other) throws Exception {
+        Api.Answer answer = other.api().call("DELETE", "/cluster/nodes/" + node.id(), null);
+        assertThat(answer.status()).as(answer.text()).isIn(200, 504);
+        int remaining = stage.site().nodes.size();
+        until(node.name + " is removed", () -> Model.metric(stage.view(other), "members") == remaining);
     }
 
     /** The clients go offline first, so that the backups have every acknowledged message. */
