@@ -308,6 +308,14 @@ public final class ClientEvents {
         }
     }
 
+    /** The same for the messages of a session that has ended. */
+    void droppedByEnd(Session session, List<Message> messages) {
+        DropCause cause = session.endCause();
+        drops.addAll(session, cause, messages);
+        counters.add(cause.counter, messages.size());
+        messages.forEach(message -> emitDropped(session, message, cause.reason));
+    }
+
     /** The same for messages that are not in memory: nobody is told which. */
     void droppedUnread(Session session, DropReason reason, int count) {
         if (count > 0) {

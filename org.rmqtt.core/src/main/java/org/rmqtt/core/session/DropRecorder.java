@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -29,10 +30,10 @@ public final class DropRecorder {
 
     /** Records drops, and logs a session's first one of each cause. {@code message} is null if they were not in memory. */
     void add(Session session, DropCause cause, int count, @Nullable Message message) {
-        boolean isQos0 = message != null && message.qos() == QoS.AT_MOST_ONCE;
-        if (isQos0 && cause == DropCause.SESSION_ENDED) {
+        if (message != null && !isRecorded(cause, message)) {
             return;
         }
+        boolean isQos0 = message != null && message.qos() == QoS.AT_MOST_ONCE;
         addUnlogged(session, cause, count, message);
         boolean isOfEnd = session.isEnded() && cause == session.endCause();
         // nobody was promised such a message, and MemoryNotices and QueueQuota log their limits anyway
@@ -43,6 +44,25 @@ public final class DropRecorder {
             session.drops().setLogged(cause);
             log(session.clientId(), cause, count, ". Further such drops for this session are only counted");
         }
+    }
+
+    /** Records messages with one update, since the history of ended sessions has one lock for all loops. */
+    void addAll(Session session, DropCause cause, List<Message> messages) {
+        int count = 0;
+        Message last = null;
+        for (Message message : messages) {
+            if (isRecorded(cause, message)) {
+                count++;
+                last = message;
+            }
+        }
+        if (count > 0) {
+            add(session, cause, count, last);
+        }
+    }
+
+    private static boolean isRecorded(DropCause cause, Message message) {
+        return cause != DropCause.SESSION_ENDED || message.qos() != QoS.AT_MOST_ONCE;
     }
 
     void addUnlogged(Session session, DropCause cause, int count, @Nullable Message message) {

@@ -1,5 +1,7 @@
 package org.rmqtt.core.session;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
@@ -36,16 +38,24 @@ final class SharedCopies {
     }
 
     /** A session has ended: what other members of shared groups may have goes to them, the rest is dropped and counted. */
-    static void passOn(Session session, Iterable<Inflight> underWay, Iterable<Queued> waiting) {
-        for (Inflight each : underWay) {
+    static void passOn(Session session, Iterable<Inflight> inFlight, Iterable<Queued> queued) {
+        List<Message> dropped = new ArrayList<>();
+        for (Inflight each : inFlight) {
             // what a client may have taken in with QoS 2 is for nobody else [MQTT5-4.8.2-5]
             if (each.share != null && each.qos == QoS.AT_LEAST_ONCE) {
                 passOn(session, each.message, each.qos, each.share);
             } else if (each.message != null) {
-                session.context().clientEvents().dropped(session, each.message, DropReason.SESSION_ENDED);
+                dropped.add(each.message);
             }
         }
-        waiting.forEach(each -> passOn(session, each.message(), each.qos(), each.share()));
+        for (Queued each : queued) {
+            if (each.share() == null) {
+                dropped.add(each.message());
+            } else {
+                passOn(session, each.message(), each.qos(), each.share());
+            }
+        }
+        session.context().clientEvents().droppedByEnd(session, dropped);
     }
 
     /** The same for one message. */

@@ -76,6 +76,26 @@ class DropRecordTest extends ClusterScenario {
     }
 
     @Test
+    void aSessionThatEndsWithItsConnectionRecordsItsUnacknowledgedQos1Messages() {
+        offline(1, 0);
+        SimClient valve = new SimClient(cluster, "valve", true).withMqtt5(1);
+        valve.acknowledgeManually(message -> {});
+        connect(valve, 1);
+        subscribe(valve, "v/+", QoS.AT_LEAST_ONCE);
+        SimClient publisher = clean("somebody", 1);
+        publisher.publish("v/in-flight", "first", QoS.AT_LEAST_ONCE);
+        publisher.publish("v/queued", "second", QoS.AT_LEAST_ONCE);
+        publisher.publish("v/qos0", "third", QoS.AT_MOST_ONCE);
+        settle();
+        valve.disconnect();
+        settle();
+        DropView view = await(runtime(1).drops("valve")).orElseThrow();
+        assertThat(view.total()).isEqualTo(2);
+        assertThat(view.lastTopic()).isEqualTo("v/queued");
+        assertThat(runtime(1).counters()).containsEntry("messages.dropped.session.ended", 3L);
+    }
+
+    @Test
     void aCleanStartOnAnotherNodeIsRecorded() {
         offline(3, 3);
         clean("pump", 2);
