@@ -28,7 +28,8 @@ public final class PeerSettings {
     }
 
     /**
-     * Finds what would keep a node from opening its cluster ports.
+     * Finds what would keep a node from opening its cluster ports. The host name of an unprotected port is looked up, as the
+     * plug-in does before it binds the port.
      *
      * @param node as in {@link org.rmqtt.api.config.SettingsCheck#checkStart}
      * @param tlsOnly the keys with the addresses of further ports, which the secret protects only if it is long enough for TLS
@@ -55,9 +56,10 @@ public final class PeerSettings {
                                     key
                                             + ": TLS between nodes cannot verify a host name that contains _; rename the host or use an alias"));
                 }
-                isOpen |= own != null
-                        && !ConfigValues.isLoopback(own)
-                        && settings.text("secret").length() < (key.equals(NODE_ADDRESSES) ? 1 : SecretTls.MIN_LENGTH);
+                boolean isProtected = hasTls
+                        || settings.flag("insecure")
+                        || settings.text("secret").length() >= (key.equals(NODE_ADDRESSES) ? 1 : SecretTls.MIN_LENGTH);
+                isOpen |= own != null && !isProtected && !ConfigValues.resolvesToLoopback(own);
             } catch (IllegalArgumentException e) {
                 findings.add(Finding.invalid(key, key + ": " + e.getMessage()));
             }
@@ -66,7 +68,7 @@ public final class PeerSettings {
                 || hasTls == settings.text("tls.trusted").isEmpty()) {
             findings.add(Finding.invalid("tls", "tls.certificate, tls.key and tls.trusted must be set together"));
         }
-        if (isOpen && !hasTls && !settings.flag("insecure")) {
+        if (isOpen) {
             findings.add(Finding.invalid(
                     "",
                     "a non-loopback address requires tls.certificate, tls.key and tls.trusted"

@@ -1,7 +1,9 @@
 package org.rmqtt.api.config;
 
 import java.math.BigDecimal;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -163,6 +165,17 @@ public final class ConfigValues {
     /** Whether a host, with or without a port, is written as a loopback address. No name is looked up. */
     public static boolean isLoopback(String address) {
         return address.matches("(localhost|127\\.[\\d.]+|\\[?::1]?)(:\\d+)?");
+    }
+
+    /** Whether the host of {@code host:port} resolves to a loopback address on this machine. Blocks while a name is looked up. */
+    public static boolean resolvesToLoopback(String address) {
+        int colon = address.lastIndexOf(':');
+        try {
+            return colon > 0
+                    && InetAddress.getByName(address.substring(0, colon)).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
     }
 
     /**

@@ -21,8 +21,14 @@ final class RaftStartCheck implements SettingsCheck {
             return ofPorts;
         }
         long id = Long.parseLong(String.valueOf(node.get("node.id")));
+        String bind = bindAddress(settings, id);
+        List<Finding> found = readerFindings(settings, id, withoutHostName(bind));
+        return !found.isEmpty() && ConfigValues.resolvesToLoopback(bind) ? readerFindings(settings, id, bind) : found;
+    }
+
+    private static List<Finding> readerFindings(Table settings, long id, String bind) {
         Map<String, Object> properties = settings.properties();
-        properties.put("laddr", withoutHostName(bindAddress(settings, id)));
+        properties.put("laddr", bind);
         List<Finding> found = Finding.ofParser(
                 "", () -> SettingsReader.read(SettingsReader.CHECK.as(RaftConfig.class, properties), id, Path.of("")));
         // checkUsable reports the files
@@ -42,7 +48,7 @@ final class RaftStartCheck implements SettingsCheck {
                 : "0.0.0.0:" + settings.number("discovery.raft_port");
     }
 
-    /** A host name may resolve only on the node itself, so it is not looked up, and counts as a public address. */
+    /** A host name may resolve only on the node itself, so settings that are valid for a public address need no lookup. */
     private static String withoutHostName(String address) {
         return ConfigValues.isLoopback(address)
                 ? address
@@ -52,7 +58,9 @@ final class RaftStartCheck implements SettingsCheck {
     private static List<Finding> checkPorts(Table settings, Map<String, Object> node) {
         try {
             if (DiscoverySettings.seeds(settings.texts("discovery.seeds"), 1).isEmpty()) {
-                return PeerSettings.checkStart(settings, node, "raft_peer_addrs");
+                return ConfigValues.isLoopback(settings.text("laddr"))
+                        ? PeerSettings.checkStart(settings, node)
+                        : PeerSettings.checkStart(settings, node, "raft_peer_addrs");
             }
         } catch (IllegalArgumentException e) {
             return List.of(Finding.invalid("discovery.seeds", "discovery.seeds: " + e.getMessage()));
