@@ -184,14 +184,16 @@ public final class Membership {
         Optional<Peer> own = current.own();
         RaftSettings now = settings.get();
         // with discovery, a node that hears no leader may have been removed while it was unreachable
-        boolean discovers = now.discovery() != null;
-        if (own.isEmpty() || (discovers && current.leader() == 0)) {
-            return identity.isFounder() && !discovers
-                    ? Optional.empty()
-                    : Optional.of(new Change(
-                            Change.Kind.JOIN,
-                            now.nodeId(),
-                            identity.peerId() + " " + now.raftAddress(identity.cluster(), now.nodeId())));
+        boolean mayBeRemoved = now.discovery() != null && (own.isEmpty() || current.leader() == 0);
+        // a new disk asks until it is in a stable configuration, because the next leader may lack the joint one
+        if (!identity.isFounder() || mayBeRemoved) {
+            return Optional.of(new Change(
+                    Change.Kind.JOIN,
+                    now.nodeId(),
+                    identity.peerId() + " " + now.raftAddress(identity.cluster(), now.nodeId())));
+        }
+        if (own.isEmpty()) {
+            return Optional.empty();
         }
         wanted.values()
                 .removeIf(change ->
@@ -205,19 +207,18 @@ public final class Membership {
                 : Optional.of(new Change(Change.Kind.PRIORITY, now.nodeId(), Integer.toString(priority)));
     }
 
+    /** Asks all nodes, because a node that is not a member yet never learns that the leader has changed. */
     private void put(Change change, RaftNode current, PeerNetwork network) {
         if (current.isLeader()) {
             say(decide(change, settings.get().nodeId()));
             return;
         }
         for (long peer : network.peers()) {
-            if (current.leader() == 0 || current.leader() == peer) {
-                network.ask(peer, Change.SUBJECT, change.toBytes()).whenComplete((answer, failure) -> {
-                    if (failure == null && !new String(answer, UTF_8).equals(NOT_LEADER)) {
-                        say("node " + peer + " responded: " + new String(answer, UTF_8));
-                    }
-                });
-            }
+            network.ask(peer, Change.SUBJECT, change.toBytes()).whenComplete((answer, failure) -> {
+                if (failure == null && !new String(answer, UTF_8).equals(NOT_LEADER)) {
+                    say("node " + peer + " responded: " + new String(answer, UTF_8));
+                }
+            });
         }
     }
 
