@@ -45,7 +45,9 @@ final class ControlPlane implements AutoCloseable {
                 "--disable-admission-plugins TaintNodesByCondition,ServiceAccount");
         Await.await("the API server is ready").untilAsserted(() -> kubectl("get --raw /readyz"));
         String common = "--kubeconfig kubeconfig --secure-port 0 --leader-elect=false --kube-api-qps 500";
-        spawn("kube-scheduler", common);
+        // Kubernetes 1.34 can see a bound claim as unbound, and by default then leaves its pod pending for five
+        // minutes.
+        spawn("kube-scheduler", common, "--pod-max-in-unschedulable-pods-duration 1s");
         spawn(
                 "kube-controller-manager",
                 common,

@@ -4,6 +4,7 @@ import static org.rmqtt.test.support.Await.until;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A namespace with the restricted Pod Security level, and with machines and volumes for three pods. It stands in for the kubelets. */
 final class Namespace {
@@ -75,14 +76,18 @@ final class Namespace {
     }
 
     /** Waits until three pods are scheduled, and returns the indexes of their machines. */
-    List<Integer> awaitPods() {
-        return until(
-                        "three pods are scheduled",
-                        () -> List.of(get("pods", ".items[*].spec.nodeName").split(" ")),
-                        all -> all.size() == 3)
-                .stream()
-                .map(machine -> Integer.valueOf(machine.substring(name.length() + 1)))
-                .toList();
+    List<Integer> awaitPods() throws Exception {
+        try {
+            return until(
+                            "three pods are scheduled",
+                            () -> List.of(get("pods", ".items[*].spec.nodeName").split(" ")),
+                            all -> all.size() == 3)
+                    .stream()
+                    .map(machine -> Integer.valueOf(machine.substring(name.length() + 1)))
+                    .toList();
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(kubectl("get pods,persistentvolumeclaims,events"), e);
+        }
     }
 
     void setReady(boolean isReady, int... ordinals) throws Exception {
