@@ -15,7 +15,7 @@ jobs:
     # Debian with cargo. The tests create network namespaces and mount small file systems.
     container: {image: "rust:bookworm", options: --privileged --init}
     steps:
-      # .ci/lint reads the history, as another user than the owner of the checkout.
+      # .ci/soak builds earlier commits, and the scripts run git as another user than the owner of the checkout.
       - uses: actions/checkout@v5
         with: {fetch-depth: 0}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

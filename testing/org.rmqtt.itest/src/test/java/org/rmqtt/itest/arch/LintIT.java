@@ -31,7 +31,6 @@ class LintIT {
                 """
                 cd repository
                 export GIT_CONFIG_GLOBAL=/dev/null
-                commit() { git add -A; git -c user.name=test -c user.email=test@example.org commit -qm change; }
                 lint() { "$0" "$@" || echo "exit $?"; }
                 """;
         return Tools.run(
@@ -47,7 +46,7 @@ class LintIT {
         write("old.sh", "echo $1");
         write(OLD, RETURNS_NULL.formatted("Old"));
         write("cnf/lint/exempt.txt", "old.sh\n" + OLD);
-        shell("git init -q; commit");
+        shell("git init -q");
     }
 
     @Test
@@ -68,18 +67,12 @@ class LintIT {
     }
 
     @Test
-    void theExemptionFollowsAMovedFileAndDoesNotStayWithItsPath() throws Exception {
-        assertThat(shell("git mv old.sh moved.sh; lint --list")).isEmpty();
-        assertThat(shell("commit; echo rewritten > moved.sh; echo new > old.sh; commit; lint --list"))
-                .isEqualTo("old.sh\n");
-    }
+    void aMovedFileIsExemptOnceItsPathIsUpdated() throws Exception {
+        assertThat(shell("mv old.sh moved.sh; lint --list"))
+                .contains("exempt.txt:1: old.sh does not exist")
+                .endsWith("exit 1\n");
 
-    @Test
-    void theListCanOnlyShrink() throws Exception {
-        write("cnf/lint/exempt.txt", OLD);
-        assertThat(shell("commit; lint --list")).isEqualTo("old.sh\n");
-
-        write("cnf/lint/exempt.txt", "old.sh\n" + OLD);
-        assertThat(shell("commit; lint --list")).endsWith("can only shrink. Remove: old.sh\nexit 1\n");
+        write("cnf/lint/exempt.txt", "moved.sh\n" + OLD);
+        assertThat(shell("echo new > new.sh; lint --list")).isEqualTo("new.sh\n");
     }
 }
