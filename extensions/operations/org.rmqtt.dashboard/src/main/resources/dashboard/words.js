@@ -20,7 +20,15 @@ export const LANGUAGES = {
 
 const codeOf = (tag) => (/^zh-(Hant|TW|HK|MO)/i.test(tag) ? "zh-TW" : tag.split("-")[0]);
 const wanted = [localStorage.getItem(KEY) ?? "", ...navigator.languages].map(codeOf).find((code) => Object.hasOwn(LANGUAGES, code)) ?? "en";
-const loaded = wanted === "en" ? null : await import(`/dashboard/lang/${wanted}.js`).catch(() => null);
+
+// The translations by their English texts, which en.js has under the same codes.
+async function load(name) {
+  const [english, other] = await Promise.all(["en", name].map((each) => import(`/dashboard/lang/${each}.js`)));
+  const join = (section) => Object.fromEntries(Object.entries(other[section]).map(([code, text]) => [english[section][code], text]));
+  return { ui: join("ui"), server: join("server") };
+}
+
+const loaded = wanted === "en" ? null : await load(wanted).catch(() => null);
 const { ui = {}, server = {} } = loaded ?? {};
 
 export const language = loaded ? wanted : "en";

@@ -25,9 +25,9 @@ import org.rmqtt.test.support.SourceTree;
 /** The dashboard's language files against each other, and against its source and the broker's. */
 class TranslationsTest {
     private static final Path DASHBOARD = Path.of("src/main/resources/dashboard");
-    private static final Path REFERENCE = DASHBOARD.resolve("lang/zh.js");
+    private static final Path ENGLISH = DASHBOARD.resolve("lang/en.js");
     private static final String STRING = "\"((?:[^\"\\\\\\n]|\\\\.)*+)\"";
-    private static final Pattern ENTRY = Pattern.compile("  " + STRING + ": " + STRING + ",");
+    private static final Pattern ENTRY = Pattern.compile("  (\\w+): " + STRING + ",");
     private static final Pattern SECTION = Pattern.compile("export const (ui|server) = \\{");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\d}");
 
@@ -159,22 +159,35 @@ class TranslationsTest {
                 .toList();
     }
 
+    private static List<String> english(String section) throws IOException {
+        return List.copyOf(read(ENGLISH).get(section).values());
+    }
+
     @Test
-    void everyLanguageHasTheSameKeysAndPlaceholders() throws IOException {
-        Map<String, Map<String, String>> reference = read(REFERENCE);
+    void eachEnglishTextHasOneCode() throws IOException {
+        assertThat(english("ui")).doesNotHaveDuplicates();
+        assertThat(english("server")).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void everyLanguageHasTheSameCodesAndPlaceholders() throws IOException {
+        Map<String, Map<String, String>> english = read(ENGLISH);
         for (Path file : scripts("lang")) {
+            if (file.equals(ENGLISH)) {
+                continue;
+            }
             Map<String, Map<String, String>> sections = read(file);
             assertThat(Files.readAllLines(file).get(0)).as("%s", file).contains("Model-translated");
             assertThat(sections).as("%s", file).containsOnlyKeys("ui", "server");
             sections.forEach((name, entries) -> {
                 assertThat(entries.keySet())
                         .as("%s of %s", name, file)
-                        .containsExactlyInAnyOrderElementsOf(reference.get(name).keySet());
-                entries.forEach((english, translation) -> {
-                    assertThat(translation).as("%s: %s", file, english).isNotBlank();
+                        .containsExactlyInAnyOrderElementsOf(english.get(name).keySet());
+                entries.forEach((code, translation) -> {
+                    assertThat(translation).as("%s: %s", file, code).isNotBlank();
                     assertThat(placeholders(translation))
-                            .as("%s: %s", file, english)
-                            .isEqualTo(placeholders(english));
+                            .as("%s: %s", file, code)
+                            .isEqualTo(placeholders(english.get(name).get(code)));
                 });
             });
         }
@@ -189,7 +202,7 @@ class TranslationsTest {
         assertThat(shown).hasSizeGreaterThan(250);
 
         shown.removeAll(UNTRANSLATED);
-        shown.removeAll(read(REFERENCE).get("ui").keySet());
+        shown.removeAll(english("ui"));
 
         assertThat(shown).isEmpty();
     }
@@ -198,14 +211,14 @@ class TranslationsTest {
     void everyEntryIsUsed() throws IOException {
         String source = source();
 
-        assertThat(read(REFERENCE).get("ui").keySet())
+        assertThat(english("ui"))
                 .filteredOn(key -> !source.contains('"' + key + '"') && !source.contains(" " + key + ": "))
                 .isSubsetOf(ENUMERATED);
     }
 
     @Test
     void everyServerTemplateCanBeMatched() throws IOException {
-        assertThat(read(REFERENCE).get("server").keySet()).allSatisfy(english -> {
+        assertThat(english("server")).allSatisfy(english -> {
             assertThat(english).doesNotContain("}{").containsPattern("[A-Za-z]{3}|→");
             assertThat(placeholders(english)).doesNotHaveDuplicates();
         });
@@ -216,11 +229,11 @@ class TranslationsTest {
         Set<String> parts = messageParts();
         String all = String.join("\n", parts);
 
-        assertThat(read(REFERENCE).get("server").keySet())
+        assertThat(english("server"))
                 .filteredOn(english -> !PLACEHOLDER
                         .splitAsStream(english)
                         .allMatch(fragment -> all.contains(fragment) || isComposed(fragment, parts)))
-                .as("messages that were reworded or removed; update their keys in every file of lang/")
+                .as("messages that were reworded or removed; update their text in lang/en.js")
                 .isEmpty();
     }
 }

@@ -402,15 +402,16 @@ class DashboardSetupIT {
 
     @Test
     void aLanguageIsLoadedOnlyWhenItIsChosen() throws Exception {
-        String files = "performance.getEntriesByType('resource').filter(each => each.name.includes('/lang/')).length";
-        assertThat(go("rules").evaluate(files).getAsInt()).isZero();
+        String files =
+                "performance.getEntriesByType('resource').flatMap(each => each.name.split('/lang/').slice(1)).sort().join()";
+        assertThat(go("rules").evaluate(files).getAsString()).isEmpty();
         try {
             browser.click("//nav//option[@value='zh']")
                     .awaitText("由模型翻译")
                     .type(input("clientid"), "pump")
                     .type(input("topic"), "a" + Browser.ENTER)
                     .awaitText("rmqtt-acl 的规则");
-            assertThat(browser.evaluate(files).getAsInt()).isOne();
+            assertThat(browser.evaluate(files).getAsString()).isEqualTo("en.js,zh.js");
         } finally {
             browser.evaluate("localStorage.clear()");
         }
