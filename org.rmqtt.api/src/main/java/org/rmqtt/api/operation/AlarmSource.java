@@ -11,7 +11,12 @@ public interface AlarmSource {
      *
      * @param kind as in {@link Alarm}
      */
-    record Condition(String kind, String subject, String text) {}
+    record Condition(String kind, String subject, String text) {
+        /** A condition of one of the broker's own kinds. */
+        public Condition(AlarmKind kind, String subject, String text) {
+            this(kind.id(), subject, text);
+        }
+    }
 
     /** What is wrong now. */
     List<Condition> conditions();

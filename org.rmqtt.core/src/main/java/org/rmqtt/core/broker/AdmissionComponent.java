@@ -10,6 +10,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.client.AdmissionWatch;
@@ -36,11 +37,13 @@ public final class AdmissionComponent implements AlarmSource, Readiness {
     @Override
     public List<AlarmSource.Condition> conditions() {
         return Stream.concat(
-                        outage(false).map(text -> new AlarmSource.Condition("listeners", ADMISSION, text)).stream(),
+                        outage(false)
+                                .map(text -> new AlarmSource.Condition(AlarmKind.LISTENERS, ADMISSION, text))
+                                .stream(),
                         broker
                                 .stateMeter()
                                 .alarm()
-                                .map(text -> new AlarmSource.Condition("memory", "state", text))
+                                .map(text -> new AlarmSource.Condition(AlarmKind.MEMORY, "state", text))
                                 .stream())
                 .toList();
     }

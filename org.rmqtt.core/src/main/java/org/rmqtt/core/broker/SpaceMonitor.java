@@ -17,6 +17,7 @@ import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.SpaceView.Share;
 import org.rmqtt.api.broker.SpaceView.Store;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.capacity.StoreUsage;
@@ -158,7 +159,7 @@ final class SpaceMonitor implements SpaceGuard {
                         .map(share -> describe(share, usage))
                         .collect(Collectors.joining(", "));
                 found.add(new Condition(
-                        "space",
+                        AlarmKind.SPACE,
                         word(store),
                         title(store) + " is " + percent(usage.used(), usage) + "% full"
                                 + (owners.isEmpty() ? "" : ". Largest owners: " + owners)

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.TenantView;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.retain.RetainedUsage;
@@ -46,7 +47,7 @@ final class TenantViews {
             long dropped = usage.recentlyDropped(now);
             if (dropped > 0) {
                 found.add(new Condition(
-                        "quota",
+                        AlarmKind.QUOTA,
                         tenant.name(),
                         "Tenant " + tenant.name() + " has reached max_queued_bytes: dropped " + dropped + " messages"));
             }

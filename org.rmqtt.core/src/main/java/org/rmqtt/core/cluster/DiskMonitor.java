@@ -9,6 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.rmqtt.api.journal.TimedStore;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.core.cluster.DiskWatch.Failure;
 import org.rmqtt.core.cluster.DiskWatch.Limits;
@@ -20,7 +21,6 @@ import org.slf4j.LoggerFactory;
 /** Watches each store of this node, since they may be on different volumes. Thread-safe; it samples on the cluster's thread. */
 public final class DiskMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
-    private static final String ALARM = "disk";
 
     private final ScheduledExecutorService thread;
     private final NodeJournal nodeJournal;
@@ -125,10 +125,10 @@ public final class DiskMonitor {
     /** The alarms. They include those of other nodes, whose own monitoring may be blocked by the same disk. */
     public List<Condition> conditions() {
         return Stream.concat(
-                        failures().map(failure -> new Condition(ALARM, failure.location(), failure.text())),
+                        failures().map(failure -> new Condition(AlarmKind.DISK, failure.location(), failure.text())),
                         reports.failures().entrySet().stream()
                                 .map(peer -> new Condition(
-                                        ALARM,
+                                        AlarmKind.DISK,
                                         "node " + peer.getKey(),
                                         "on node " + peer.getKey() + ", " + peer.getValue())))
                 .toList();

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.rmqtt.api.broker.UpdateView;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateReplica;
@@ -44,7 +45,7 @@ public final class Finalizer implements AlarmSource {
     private static final long PERSIST_MILLIS = 10_000;
 
     private static final Condition NOTICE = new Condition(
-            "update",
+            AlarmKind.UPDATE,
             "finalization",
             "The update will be finalized within an hour, and cannot be rolled back afterwards."
                     + " To postpone that, raise node.finalize_after; see rmqttd cluster status");

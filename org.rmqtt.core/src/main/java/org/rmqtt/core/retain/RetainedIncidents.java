@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.limits.memory.MemoryBudget;
@@ -18,8 +19,6 @@ import org.slf4j.LoggerFactory;
 
 /** Counts, logs and raises an alarm for each retained message that is refused or lost. Thread-safe. */
 public final class RetainedIncidents {
-    static final String ALARM = "retained";
-
     private static final Logger LOG = LoggerFactory.getLogger(RetainedIncidents.class);
     private static final long ALARM_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -115,11 +114,12 @@ public final class RetainedIncidents {
         List<Condition> found = new ArrayList<>();
         refusals.forEach((reason, series) -> {
             if (!isOver(series, now)) {
-                found.add(new Condition(ALARM, reason.name().toLowerCase(Locale.ROOT), describe(reason, series)));
+                found.add(new Condition(
+                        AlarmKind.RETAINED, reason.name().toLowerCase(Locale.ROOT), describe(reason, series)));
             }
         });
         if (losses != null && !isOver(losses, now)) {
-            found.add(new Condition(ALARM, "lost", describeLosses(losses)));
+            found.add(new Condition(AlarmKind.RETAINED, "lost", describeLosses(losses)));
         }
         return found;
     }

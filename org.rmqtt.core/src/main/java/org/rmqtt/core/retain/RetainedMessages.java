@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.topic.TopicIndex;
@@ -320,14 +321,14 @@ public final class RetainedMessages {
         synchronized (lock) {
             if (!withheld.isEmpty()) {
                 found.add(new Condition(
-                        RetainedIncidents.ALARM,
+                        AlarmKind.RETAINED,
                         "replicas",
                         "This node lacks " + (withheld.isFull() ? "at least " : "") + withheld.size()
                                 + " retained messages of other nodes, which it could not store"));
             }
             if (payloads.journal() == null && payloads.evicted() > 0) {
                 found.add(new Condition(
-                        RetainedIncidents.ALARM,
+                        AlarmKind.RETAINED,
                         "unavailable",
                         payloads.evicted()
                                 + " retained messages are unavailable until rmqtt-session-storage runs again"));

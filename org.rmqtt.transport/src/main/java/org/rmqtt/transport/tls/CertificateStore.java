@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.FileWatch;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.tls.CaBundle;
 import org.rmqtt.api.tls.KeyMaterial;
@@ -25,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CertificateStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateStore.class);
-    private static final String ALARM = "certificate";
     private static final int MAX_PROBLEMS = 5;
 
     private final String listener;
@@ -101,12 +101,12 @@ public final class CertificateStore implements AutoCloseable {
         List<AlarmSource.Condition> alarms = new ArrayList<>();
         String failure = certificateFailure;
         if (!failure.isEmpty()) {
-            alarms.add(new AlarmSource.Condition(ALARM, listener + " reload", failure));
+            alarms.add(new AlarmSource.Condition(AlarmKind.CERTIFICATE, listener + " reload", failure));
         }
         List<String> problems = new ArrayList<>(revocationProblems);
         problems.addAll(revocations.expired(settings, now));
         if (!problems.isEmpty()) {
-            alarms.add(new AlarmSource.Condition(ALARM, listener + " CRL", describe(problems)));
+            alarms.add(new AlarmSource.Condition(AlarmKind.CERTIFICATE, listener + " CRL", describe(problems)));
         }
         return alarms;
     }

@@ -28,6 +28,7 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigFile;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,6 @@ import org.slf4j.LoggerFactory;
 @Designate(ocd = AcmeConfig.class)
 public final class AcmePlugin implements AlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(AcmePlugin.class);
-    private static final String ALARM = "certificate";
     private static final String SUBJECT = "rmqtt-acme";
     private static final long INTERVAL_SECONDS = 2;
 
@@ -167,8 +167,9 @@ public final class AcmePlugin implements AlarmSource {
     @Override
     public List<Condition> conditions() {
         List<Condition> all = new ArrayList<>();
-        problems.forEach((subject, text) -> all.add(new Condition(ALARM, subject, text)));
-        Renewer.failure(settings, store.get()).ifPresent(text -> all.add(new Condition(ALARM, SUBJECT, text)));
+        problems.forEach((subject, text) -> all.add(new Condition(AlarmKind.CERTIFICATE, subject, text)));
+        Renewer.failure(settings, store.get())
+                .ifPresent(text -> all.add(new Condition(AlarmKind.CERTIFICATE, SUBJECT, text)));
         return all;
     }
 }

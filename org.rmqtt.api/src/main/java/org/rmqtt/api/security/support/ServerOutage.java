@@ -3,6 +3,7 @@ package org.rmqtt.api.security.support;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.slf4j.Logger;
@@ -69,7 +70,7 @@ public final class ServerOutage implements AlarmSource {
 
     /** The alarm for a plug-in whose server fails. */
     public static Condition alarm(String plugin, String why) {
-        return new Condition("authentication", plugin, "Requests of " + plugin + " to its server fail: " + why);
+        return new Condition(AlarmKind.AUTHENTICATION, plugin, "Requests of " + plugin + " to its server fail: " + why);
     }
 
     @Override

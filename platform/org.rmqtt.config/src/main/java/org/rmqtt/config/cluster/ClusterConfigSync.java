@@ -38,6 +38,7 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Gatekeeper;
@@ -254,7 +255,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
         applier.failures().entrySet().stream()
                 .findFirst()
                 .ifPresent(first -> all.add(new Condition(
-                        "configuration",
+                        AlarmKind.CONFIGURATION,
                         "unapplied",
                         "Failed to apply the cluster's value of " + first.getKey() + ": " + first.getValue())));
         return all;

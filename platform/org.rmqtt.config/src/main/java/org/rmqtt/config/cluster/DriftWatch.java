@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 
 /**
@@ -95,7 +96,7 @@ final class DriftWatch {
         found.put(
                 node,
                 new Condition(
-                        "configuration",
+                        AlarmKind.CONFIGURATION,
                         "node " + node,
                         "Configuration differs from node " + node + ": " + names
                                 + (lasting.size() > MAX_NAMED ? ", and more" : "")));

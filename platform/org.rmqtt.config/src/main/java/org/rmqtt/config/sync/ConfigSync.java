@@ -34,6 +34,7 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.InstalledBundle;
@@ -301,7 +302,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         List<Condition> found = new ArrayList<>();
         String unread = saidTrouble.isEmpty() ? rejection : saidTrouble;
         if (!unread.isEmpty()) {
-            found.add(new Condition("configuration", "rejected", "Configuration change rejected: " + unread));
+            found.add(new Condition(AlarmKind.CONFIGURATION, "rejected", "Configuration change rejected: " + unread));
         }
         List<Problem> oversights = store == null
                 ? List.of()
@@ -311,7 +312,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
                         .toList();
         if (!oversights.isEmpty()) {
             found.add(new Condition(
-                    "configuration",
+                    AlarmKind.CONFIGURATION,
                     "ignored",
                     oversights.get(0).text()
                             + (oversights.size() == 1

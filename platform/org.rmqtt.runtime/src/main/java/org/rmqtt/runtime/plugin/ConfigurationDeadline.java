@@ -13,6 +13,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.ConfigurationListener;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -102,7 +103,9 @@ final class ConfigurationDeadline implements ConfigurationListener, AlarmSource 
         String text = "Plug-in " + Plugins.mainName(bundle) + " did not apply its configuration: it timed out after "
                 + PluginHeaders.timeout(bundle).toMillis() + " ms";
         timeout = new Timeout(
-                late, new Condition("plugin", bundle.getSymbolicName() + "-configuration", text), nanoTime.getAsLong());
+                late,
+                new Condition(AlarmKind.PLUGIN, bundle.getSymbolicName() + "-configuration", text),
+                nanoTime.getAsLong());
         LOG.warn("{}", text);
         if (calls.isCustom(bundle) && !calls.holdsData(bundle)) {
             interrupt(late, thread);

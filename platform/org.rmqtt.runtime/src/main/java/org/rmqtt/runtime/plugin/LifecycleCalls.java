@@ -17,6 +17,7 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.BundleListener;
 import org.osgi.framework.Constants;
 import org.osgi.framework.hooks.bundle.EventHook;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.runtime.plugin.LifecycleCall.Kind;
 import org.rmqtt.runtime.plugin.PluginStatus.Cause;
@@ -244,7 +245,7 @@ public final class LifecycleCalls implements EventHook, BundleListener, AlarmSou
     public List<Condition> conditions() {
         return hangs.entrySet().stream()
                 .map(each -> new Condition(
-                        "plugin", each.getKey() + "-stop", each.getValue().text()))
+                        AlarmKind.PLUGIN, each.getKey() + "-stop", each.getValue().text()))
                 .toList();
     }
 

@@ -27,6 +27,7 @@ import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
@@ -223,7 +224,7 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
     }
 
     private static Condition alarm(String plugin, String consequence) {
-        return new Condition("security", plugin, "Security plug-in " + plugin + " is stopped: " + consequence);
+        return new Condition(AlarmKind.SECURITY, plugin, "Security plug-in " + plugin + " is stopped: " + consequence);
     }
 
     private List<ComponentDescriptionDTO> securityComponents(BundleWiring wiring) {

@@ -3,6 +3,7 @@ package org.rmqtt.runtime.plugin;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 
 /**
@@ -18,7 +19,7 @@ record StorageWatch(Plugins plugins, Supplier<Set<String>> configured) implement
         }
         return List.of(
                 new Condition(
-                        "storage",
+                        AlarmKind.STORAGE,
                         Plugins.STORAGE,
                         "Plug-in rmqtt-session-storage is stopped: acknowledged messages are in memory only, and a restart loses them"));
     }

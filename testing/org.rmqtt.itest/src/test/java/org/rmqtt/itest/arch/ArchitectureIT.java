@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.operation.AlarmKind;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.test.support.SourceTree;
 
@@ -102,6 +104,27 @@ class ArchitectureIT {
                 .isNotEmpty()
                 .allSatisfy(module ->
                         assertThat(module.resolve("target/classes/org/rmqtt")).isDirectory());
+    }
+
+    /** {@code AlarmKindsIT} checks that the declared kinds are documented. */
+    @Test
+    void theAlarmsThatAreRaisedAreTheDeclaredOnes() {
+        String finding = "org.rmqtt.http.api.watch.Finding";
+        String string = String.class.getName();
+        noClasses()
+                .that()
+                .doNotHaveFullyQualifiedName(AlarmSource.Condition.class.getName())
+                .and()
+                .doNotHaveFullyQualifiedName(finding)
+                .should()
+                .callConstructor(AlarmSource.Condition.class, String.class, String.class, String.class)
+                .orShould()
+                .callConstructor(finding, string, string, string, string)
+                .because("the kind must be an AlarmKind")
+                .check(ALL);
+        JavaClass kinds = ALL.get(AlarmKind.class);
+        assertThat(AlarmKind.values()).allMatch(kind -> kinds.getField(kind.name()).getAccessesToSelf().stream()
+                .anyMatch(access -> !access.getOriginOwner().equals(kinds)));
     }
 
     @Test

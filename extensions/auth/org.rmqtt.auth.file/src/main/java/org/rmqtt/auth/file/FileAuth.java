@@ -35,6 +35,7 @@ import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.plugin.DeliveryInterceptor;
 import org.rmqtt.api.plugin.FilterInterceptor;
@@ -397,7 +398,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     @Override
     public List<Condition> conditions() {
         String rejection = authorizer.rejection();
-        return rejection.isEmpty() ? List.of() : List.of(new Condition("configuration", "acl_file", rejection));
+        return rejection.isEmpty() ? List.of() : List.of(new Condition(AlarmKind.CONFIGURATION, "acl_file", rejection));
     }
 
     @Override

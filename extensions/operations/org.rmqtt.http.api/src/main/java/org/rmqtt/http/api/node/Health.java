@@ -22,12 +22,17 @@ import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.http.api.http.Json;
 
 /** How this node is: the log of commands, the listeners, memory and disk. */
 public final class Health {
+    /** A failed check raises the alarm of the same name. */
+    public static final List<AlarmKind> KINDS =
+            List.of(AlarmKind.CLUSTER, AlarmKind.LISTENERS, AlarmKind.MEMORY, AlarmKind.DISK, AlarmKind.STORAGE);
+
     private static final double LITTLE_HEAP = 0.03;
     private static final long LITTLE_DISK = 64L * 1024 * 1024;
 
@@ -60,7 +65,7 @@ public final class Health {
 
     /** What is looked at, by name, in order. */
     public static List<String> subjects() {
-        return List.of("cluster", "listeners", "memory", "disk", "storage");
+        return KINDS.stream().map(AlarmKind::id).toList();
     }
 
     CompletionStage<JsonObject> check() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.operation.AlarmKind;
 
 /** Finds the listeners that have refused every new connection for 10 s, because of a limit. One thread at a time. */
 public final class ConnectionLimitWatch {
@@ -25,7 +26,7 @@ public final class ConnectionLimitWatch {
                 .filter(listener -> isFull(listener.name(), listener.accepted(), listener.refused(), nowNanos))
                 .map(
                         listener -> new Finding(
-                                "listeners",
+                                AlarmKind.LISTENERS,
                                 listener.name(),
                                 "listener " + listener.name()
                                         + " has refused all new connections for 10 s: max_connections or the file descriptor limit is reached"))

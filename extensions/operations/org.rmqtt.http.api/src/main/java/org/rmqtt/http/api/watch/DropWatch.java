@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.rmqtt.api.broker.DropView;
+import org.rmqtt.api.operation.AlarmKind;
 
 /** Says how many messages this node has dropped in the last minute, why, and whose they were. One thread at a time. */
 public final class DropWatch {
@@ -60,7 +61,7 @@ public final class DropWatch {
         String client = whose.isEmpty() ? "" : whose.get(0).clientId();
         return Optional.of(new Finding(
                 "drops",
-                "drops",
+                AlarmKind.DROPS,
                 client,
                 many + ": " + String.join(", ", lost.keySet()) + (whose.isEmpty() ? "" : " → " + client)
                         + (whose.size() > 1 ? " and others" : "")));

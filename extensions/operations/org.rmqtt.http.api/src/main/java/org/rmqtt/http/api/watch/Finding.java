@@ -1,5 +1,6 @@
 package org.rmqtt.http.api.watch;
 
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 
 /**
@@ -8,7 +9,15 @@ import org.rmqtt.api.operation.AlarmSource;
  * @param key what has the same at the next look is the same alarm
  */
 public record Finding(String key, String kind, String subject, String text) {
-    Finding(String kind, String subject, String text) {
+    Finding(String key, AlarmKind kind, String subject, String text) {
+        this(key, kind.id(), subject, text);
+    }
+
+    Finding(AlarmKind kind, String subject, String text) {
+        this(kind.id(), subject, text);
+    }
+
+    private Finding(String kind, String subject, String text) {
         this(kind + " " + subject, kind, subject, text);
     }
 

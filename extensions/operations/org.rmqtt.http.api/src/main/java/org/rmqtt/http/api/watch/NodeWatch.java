@@ -16,6 +16,7 @@ import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.node.Health;
 
@@ -45,10 +46,10 @@ public record NodeWatch(
         List<Finding> found = new ArrayList<>();
         runtime.pluginMonitor()
                 .stuckLoops()
-                .forEach(loop -> found.add(new Finding("busy", "event loop " + loop.index(), loop.text())));
+                .forEach(loop -> found.add(new Finding(AlarmKind.BUSY, "event loop " + loop.index(), loop.text())));
         ClusterView cluster = soon(runtime.cluster(), null);
         if (cluster == null) {
-            found.add(new Finding("busy", "", "the node is overloaded: its status check timed out"));
+            found.add(new Finding(AlarmKind.BUSY, "", "the node is overloaded: its status check timed out"));
         } else {
             found.addAll(troubles(cluster));
         }
@@ -62,7 +63,7 @@ public record NodeWatch(
                 && cluster.figures().containsKey("left_cluster")
                 && health.troubles("cluster", cluster).isEmpty()) {
             found.add(new Finding(
-                    "cluster",
+                    AlarmKind.CLUSTER,
                     "",
                     "this node has left its cluster: its clients do not receive messages from other nodes"));
         }
@@ -70,7 +71,7 @@ public record NodeWatch(
         plugins.plugins().stream()
                 .filter(plugin -> plugin.state() == PluginView.State.FAILED)
                 .forEach(plugin -> found.add(new Finding(
-                        "plugin", plugin.name(), "plug-in " + plugin.name() + " failed: " + plugin.detail())));
+                        AlarmKind.PLUGIN, plugin.name(), "plug-in " + plugin.name() + " failed: " + plugin.detail())));
         bridges.get().forEach(bridge -> bridge(bridge).ifPresent(found::add));
         return found;
     }
@@ -82,15 +83,17 @@ public record NodeWatch(
         return trouble.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Finding(
-                        "bridge", bridge.plugin() + "/" + bridge.name(), "bridge " + bridge.name() + " " + trouble));
+                        AlarmKind.BRIDGE,
+                        bridge.plugin() + "/" + bridge.name(),
+                        "bridge " + bridge.name() + " " + trouble));
     }
 
     private List<Finding> troubles(ClusterView cluster) {
         List<Finding> found = new ArrayList<>();
-        for (String subject : Health.subjects()) {
-            List<String> troubles = health.troubles(subject, cluster);
+        for (AlarmKind kind : Health.KINDS) {
+            List<String> troubles = health.troubles(kind.id(), cluster);
             if (!troubles.isEmpty()) {
-                found.add(new Finding(subject, "", String.join("; ", troubles)));
+                found.add(new Finding(kind, "", String.join("; ", troubles)));
             }
         }
         return found;
@@ -98,7 +101,7 @@ public record NodeWatch(
 
     static Optional<Finding> disk(long free, long total) {
         return free < Math.min(LITTLE_DISK, total * LITTLE_DISK_PART)
-                ? Optional.of(new Finding("disk", "", "the disk is nearly full: " + (free >> 20) + " MB free"))
+                ? Optional.of(new Finding(AlarmKind.DISK, "", "the disk is nearly full: " + (free >> 20) + " MB free"))
                 : Optional.empty();
     }
 
@@ -108,7 +111,7 @@ public record NodeWatch(
         return end.isAfter(now.plus(CERTIFICATE_NOTICE)) || end.isAfter(now.plus(quarter))
                 ? Optional.empty()
                 : Optional.of(new Finding(
-                        "certificate",
+                        AlarmKind.CERTIFICATE,
                         listener,
                         "the certificate of " + listener + (end.isAfter(now) ? " expires at " : " expired at ")
                                 + Json.time(end.toEpochMilli())));
@@ -120,15 +123,15 @@ public record NodeWatch(
         if (gauges.getOrDefault("cluster.copies.one.seconds", 0L) >= ONE_COPY_SECONDS
                 && cluster.getOrDefault("sessions_under_replicated", 1L) > 0) {
             found.add(new Finding(
-                    "copies", "one", "sessions with only one replica: " + gauges.get("cluster.copies.one")));
+                    AlarmKind.COPIES, "one", "sessions with only one replica: " + gauges.get("cluster.copies.one")));
         }
         if (gauges.getOrDefault("cluster.copies.none", 0L) > 0) {
             found.add(new Finding(
-                    "copies", "none", "sessions with no replica online: " + gauges.get("cluster.copies.none")));
+                    AlarmKind.COPIES, "none", "sessions with no replica online: " + gauges.get("cluster.copies.none")));
         }
         if (gauges.getOrDefault("cluster.copies.lost", 0L) > 0) {
             found.add(new Finding(
-                    "copies",
+                    AlarmKind.COPIES,
                     "lost",
                     "sessions that have lost all intact replicas: " + gauges.get("cluster.copies.lost")
                             + "; see the log for their client IDs"));

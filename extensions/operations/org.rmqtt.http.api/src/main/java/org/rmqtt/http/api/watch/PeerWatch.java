@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.NodeQueries;
@@ -52,7 +53,7 @@ public final class PeerWatch {
                 // an older release knows only this question
                 .exceptionallyCompose(failure -> queries.ask(node, "broker").thenApply(answer -> Optional.empty()))
                 .exceptionally(failure ->
-                        Optional.of(new Finding("node", String.valueOf(node), "node " + node + " is not responding")))
+                        Optional.of(new Finding(AlarmKind.NODE, String.valueOf(node), "node " + node + " is not responding")))
                 .thenAccept(finding -> {
                     found.compute(node, (same, before) -> finding.orElse(null));
                     asked.remove(node);
@@ -65,7 +66,7 @@ public final class PeerWatch {
         return least < CLOCK_MILLIS
                 ? Optional.empty()
                 : Optional.of(new Finding(
-                        "clock",
+                        AlarmKind.CLOCK,
                         String.valueOf(node),
                         "the clock of node " + node + " is " + least / 1000 + " s "
                                 + (theirs > received ? "ahead" : "behind")));

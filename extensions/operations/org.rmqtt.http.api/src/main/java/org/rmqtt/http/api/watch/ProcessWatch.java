@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.rmqtt.api.operation.AlarmKind;
 
 /** Finds that the process is close to a limit of the operating system: memory or file descriptors. One thread at a time. */
 public final class ProcessWatch {
@@ -72,7 +73,7 @@ public final class ProcessWatch {
             return Optional.empty();
         }
         return Optional.of(new Finding(
-                "memory",
+                AlarmKind.MEMORY,
                 "process",
                 "the process uses " + (resident >> 20) + " of " + (limit >> 20) + " MB of memory"));
     }
@@ -82,6 +83,6 @@ public final class ProcessWatch {
             return Optional.empty();
         }
         return Optional.of(new Finding(
-                "listeners", "descriptors", "the process uses " + open + " of " + limit + " file descriptors"));
+                AlarmKind.LISTENERS, "descriptors", "the process uses " + open + " of " + limit + " file descriptors"));
     }
 }

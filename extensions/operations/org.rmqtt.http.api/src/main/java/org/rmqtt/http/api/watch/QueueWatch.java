@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.queue.QueueControl;
 
 /** Finds the alarms of the work queues on this node. One thread at a time. */
@@ -79,7 +80,7 @@ public final class QueueWatch {
             }
             problems.stream()
                     .map(problem -> "queue " + queue.name() + problem)
-                    .forEach(text -> found.add(new Finding(text, "queue", queue.name(), text)));
+                    .forEach(text -> found.add(new Finding(text, AlarmKind.QUEUE, queue.name(), text)));
         }
         samples = next;
         return found;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.operation.Alarm;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.RecentRows;
 
@@ -34,7 +35,7 @@ class AlarmsTest {
     void anAlarmBeginsOnceAndEndsOnceAlsoOverARestart() {
         AlarmBoard board = board();
         for (String text : List.of("9 MB", "8 MB")) {
-            found = List.of(new Finding("disk", "", text));
+            found = List.of(new Finding(AlarmKind.DISK, "", text));
             assertThat(board.look()).extracting(Alarm::text).containsExactly(text);
         }
         found = List.of();
