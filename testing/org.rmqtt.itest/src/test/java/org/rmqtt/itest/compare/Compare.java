@@ -100,7 +100,7 @@ public final class Compare implements Callable<Integer> {
                 + references.stream().map(name -> " --with " + name).collect(Collectors.joining());
         Path directory = Files.createTempDirectory("compare");
         List<Result> results;
-        try (Comparison comparison = new Comparison(directory, builds, parallel, "")) {
+        try (Comparison comparison = new Comparison(directory, builds, parallel, Tolerance.STRICT)) {
             results = comparison.run(workloads, result -> System.out.println(result.report(options)));
         }
         long failed = results.stream().filter(Result::hasFailed).count();

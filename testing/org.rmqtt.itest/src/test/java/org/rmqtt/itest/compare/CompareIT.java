@@ -25,13 +25,14 @@ class CompareIT {
             .mapToObj(Workload::of)
             .toList();
 
-    /** A client with a short Keep Alive must survive a pause of the machine. */
-    private static final String PATIENT_KEEP_ALIVE = "listener.defaults.keepalive_backoff = 10.0\n";
+    /** {@code .ci/soak} is strict. */
+    private static final Tolerance TOLERANCE =
+            Boolean.getBoolean("rmqtt.compare.strict") ? Tolerance.STRICT : Tolerance.MACHINE_PAUSES;
 
     @Test
     void ordinaryClientsFareAtLeastAsWellAsWithMosquitto(@TempDir Path directory) throws Exception {
         Build build = new Build("this build", SourceTree.root(), Jvm.rmqttd());
-        try (Comparison comparison = new Comparison(directory, List.of(build), SELECTION.size(), PATIENT_KEEP_ALIVE)) {
+        try (Comparison comparison = new Comparison(directory, List.of(build), SELECTION.size(), TOLERANCE)) {
             List<Result> results = comparison.run(SELECTION, result -> {});
 
             assertThat(results.stream().filter(Result::hasFailed).map(result -> result.report("")))

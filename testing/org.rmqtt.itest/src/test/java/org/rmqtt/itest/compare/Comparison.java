@@ -17,15 +17,15 @@ import java.util.function.Consumer;
 final class Comparison implements AutoCloseable {
     private final Path directory;
     private final List<Build> builds;
-    private final String extraToml;
+    private final Tolerance tolerance;
     private final ExecutorService workloadThreads;
     private final ExecutorService clientThreads = Executors.newCachedThreadPool();
     private final List<Broker> started = new ArrayList<>();
     private final Set<Broker> withRetained = new HashSet<>();
 
-    /** The first build is the one that is judged. Each gets {@code extraToml} in its {@code rmqtt.toml}. */
-    Comparison(Path directory, List<Build> builds, int parallelWorkloads, String extraToml) {
-        this.extraToml = extraToml;
+    /** The first build is the one that is judged. */
+    Comparison(Path directory, List<Build> builds, int parallelWorkloads, Tolerance tolerance) {
+        this.tolerance = tolerance;
         this.directory = directory;
         this.builds = builds;
         workloadThreads = Executors.newFixedThreadPool(parallelWorkloads);
@@ -62,8 +62,8 @@ final class Comparison implements AutoCloseable {
         List<Broker> brokers = new ArrayList<>();
         for (Build build : builds) {
             Installation installation = new Installation(directory.resolve(configuration + "-" + brokers.size()));
-            Broker broker =
-                    new Broker(build.name(), installation, () -> installation.start(build, configuration, extraToml));
+            Broker broker = new Broker(
+                    build.name(), installation, () -> installation.start(build, configuration, tolerance.toml()));
             started.add(broker);
             brokers.add(broker);
         }
@@ -80,7 +80,8 @@ final class Comparison implements AutoCloseable {
 
     private Result runOnEach(Workload workload, Trial.Script script, List<Broker> brokers) throws Exception {
         List<Future<Outcome>> trials = brokers.stream()
-                .map(broker -> clientThreads.submit(() -> new Trial(workload, broker, clientThreads).run(script)))
+                .map(broker ->
+                        clientThreads.submit(() -> new Trial(workload, tolerance, broker, clientThreads).run(script)))
                 .toList();
         List<Outcome> outcomes = new ArrayList<>();
         for (Future<Outcome> trial : trials) {

@@ -90,7 +90,7 @@ final class Publishers {
             caller.sendSubscribe(trial.topic("response/" + request), qos);
             caller.publish(trial.dataTopic(), qos, trial.workload.payload(request));
             caller.awaitSubAcks();
-            if (Trial.mayHaveOvertaken(sentNanos)) {
+            if (trial.tolerance.excusesOrder(sentNanos)) {
                 trial.outcome.excuse(request);
             }
             while (trial.outcome.missing() >= REQUESTS - request) {

@@ -45,20 +45,20 @@ final class RetainedSnapshot {
                 tool.sendSubscribe("site/+/alarm", qos);
             }
             tool.publish(marker, qos, "end");
-            readSnapshot(trial.outcome, tool, read * ALARMS, sentNanos);
+            readSnapshot(trial, tool, read * ALARMS, sentNanos);
             tool.disconnect();
         }
     }
 
-    private static void readSnapshot(Outcome outcome, Connection tool, int firstNumber, long sentNanos)
-            throws IOException {
+    private static void readSnapshot(Trial trial, Connection tool, int firstNumber, long sentNanos) throws IOException {
+        Outcome outcome = trial.outcome;
         boolean hasMarker = false;
         boolean mustBeComplete = false;
         while (!hasMarker || outcome.delivered() < firstNumber + ALARMS) {
             Delivery message = tool.take();
             if (!message.isRetained()) {
                 hasMarker = true;
-                mustBeComplete = !Trial.mayHaveOvertaken(sentNanos);
+                mustBeComplete = !trial.tolerance.excusesOrder(sentNanos);
                 continue;
             }
             outcome.receivedInAnyOrder(firstNumber + Trial.numberOf(message));

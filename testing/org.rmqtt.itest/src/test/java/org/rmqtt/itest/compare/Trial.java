@@ -26,10 +26,8 @@ final class Trial {
     /** Ends a trial whose clients are all blocked in writes, which have no timeout. */
     private static final int TIMEOUT_SECONDS = 300;
 
-    /** A PUBLISH waits for an earlier SUBSCRIBE for three ticks of a second, and live messages wait longer for retained ones. */
-    private static final Duration ORDER_GUARANTEE = Duration.ofSeconds(2);
-
     final Workload workload;
+    final Tolerance tolerance;
     final Outcome outcome = new Outcome();
     private final Broker broker;
     private final String prefix;
@@ -44,8 +42,9 @@ final class Trial {
         void run(Trial trial) throws Exception;
     }
 
-    Trial(Workload workload, Broker broker, ExecutorService threads) {
+    Trial(Workload workload, Tolerance tolerance, Broker broker, ExecutorService threads) {
         this.workload = workload;
+        this.tolerance = tolerance;
         this.broker = broker;
         this.threads = threads;
         prefix = broker.nextPrefix();
@@ -167,11 +166,6 @@ final class Trial {
             publisher.publish(topic, workload.qos(), workload.payload(number));
         }
         publisher.disconnect();
-    }
-
-    /** Whether the broker may have timed out a wait that preserves order, as it does when the machine pauses. */
-    static boolean mayHaveOvertaken(long sentNanos) {
-        return System.nanoTime() - sentNanos >= ORDER_GUARANTEE.toNanos();
     }
 
     void count(Delivery message) {
