@@ -15,16 +15,26 @@ import org.rmqtt.test.support.SourceTree;
 
 /** A deployment that writes its own configuration must not fall back to the defaults that drop messages. */
 class DeploymentLimitsIT {
+    private static final List<String> LIMITS = List.of(
+            "max_inflight",
+            "max_mqueue_len",
+            "message_expiry_interval",
+            "message_retry_interval",
+            "session_expiry_interval");
+
+    private static String setting(String toml, String key) {
+        Matcher line = Pattern.compile("(?m)^listener\\.tcp(\\.external\\." + key + " = \\S+)")
+                .matcher(toml);
+        assertThat(line.find()).as("config/rmqtt.toml sets %s", key).isTrue();
+        return line.group(1);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"run/cluster", "run/kubernetes.yaml", "run/helm/rmqtt/templates/configmap.yaml"})
     void itHasTheLimitsOfTheShippedFiles(String deployment) throws IOException {
-        List<String> limits = Pattern.compile(
-                        "(?m)^listener\\.tcp(\\.external\\.(max_inflight|max_mqueue_len|message_(expiry|retry)_interval|session_expiry_interval) = \\S+)")
-                .matcher(Files.readString(SourceTree.root().resolve("config/rmqtt.toml")))
-                .results()
-                .map(match -> match.group(1))
-                .toList();
-        assertThat(limits).hasSize(5);
+        String shipped = Files.readString(SourceTree.root().resolve("config/rmqtt.toml"));
+        List<String> limits = LIMITS.stream().map(key -> setting(shipped, key)).toList();
+
         assertThat(SourceTree.root().resolve(deployment))
                 .content(UTF_8)
                 .contains(limits)

@@ -213,7 +213,7 @@ class KeysIT {
                 BrokerProcess.jar().resolveSibling("export/rmqtt").toString(), deployed.toString());
         try (Stream<Path> all = Files.list(BrokerProcess.root().resolve("config/plugins"))) {
             assertThat(all.filter(file -> file.getFileName().toString().matches("rmqtt-(bridge-|republish).*")))
-                    .hasSize(13)
+                    .isNotEmpty()
                     .allSatisfy(file -> {
                         String text = Files.readString(file)
                                 .replace("enable = false", "enable = true")

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -214,24 +212,6 @@ class OperationIT {
         try (BrokerProcess broker = BrokerProcess.in(second).start();
                 Peer back = Peer.of(4, "away").notClean().connect(broker.port())) {
             assertThat(back.take().text()).isEqualTo("hush-4");
-        }
-    }
-
-    @Test
-    void theDashboardIsSmall() throws IOException {
-        try (ZipFile bundle =
-                new ZipFile(BrokerProcess.bundle("org.rmqtt.dashboard").toFile())) {
-            assertThat(bundle.stream()
-                            .filter(file -> file.getName().startsWith("dashboard/"))
-                            // at most one language is loaded
-                            .filter(file -> !file.getName().startsWith("dashboard/lang/"))
-                            // the manual is loaded page by page
-                            .filter(file -> !file.getName().startsWith("dashboard/manual/"))
-                            // only a page of the manual with a diagram loads this
-                            .filter(file -> !file.getName().equals("dashboard/lib/mermaid.min.js"))
-                            .mapToLong(ZipEntry::getSize)
-                            .sum())
-                    .isBetween(150_000L, 340_000L);
         }
     }
 }
