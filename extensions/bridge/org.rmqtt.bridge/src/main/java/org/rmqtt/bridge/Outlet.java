@@ -304,7 +304,7 @@ final class Outlet {
     /** A batch was rejected as a whole: its parcels are next to be sent, in smaller batches. */
     void putBack(List<Parcel> batch) {
         hasRejection = true;
-        transientErrors.rejected();
+        transientErrors.endRetries();
         for (int i = batch.size() - 1; i >= 0; i--) {
             Parcel parcel = batch.get(i);
             if (parcel.load.move(parcel, Stage.IN_FLIGHT, Stage.UNSENT)) {
@@ -356,6 +356,9 @@ final class Outlet {
         }
         // the text of a connection error varies
         String kind = clock.getAsLong() - sentNanos >= site.timeout().toNanos() / 2 ? "timeout" : "disconnect";
+        if (inFlight.size() > 1) {
+            transientErrors.endRetries();
+        }
         if (inFlight.size() != 1 || !persists(inFlight, kind)) {
             return false;
         }
@@ -382,7 +385,7 @@ final class Outlet {
                 entry.accepted(parcel, now);
                 continue;
             }
-            transientErrors.rejected();
+            transientErrors.endRetries();
             blocking.failed(parcel);
             if (!parcel.load.isWithdrawn() && entry.failed(parcel, now) == Verdict.DEAD_LETTER) {
                 if (parcel.isAmbiguous) {

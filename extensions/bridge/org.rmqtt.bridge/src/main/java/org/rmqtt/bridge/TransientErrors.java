@@ -51,7 +51,8 @@ final class TransientErrors {
                         && message.failures() % ATTEMPTS_PER_CHECK == 0);
     }
 
-    void rejected() {
+    /** The next attempt has other messages, so its success does not show that the error has passed. */
+    void endRetries() {
         retries = 0;
     }
 

@@ -271,6 +271,31 @@ class FailurePolicyTest {
         assertThat(bridge.attempts).isLessThan(40 * 18);
     }
 
+    /** The smaller batch after the timeout succeeds, but it lacks the bad message, so the error has not passed by itself. */
+    @Test
+    void aTimeoutAmongTheRetriesOfABatchDoesNotMultiplyThoseOfBadMessages() {
+        ModelBridge bridge = new ModelBridge(Kind.TRANSACTIONS, 4096);
+        List<String> badAttempts = new ArrayList<>();
+        bridge.rejects =
+                message -> ModelBridge.text(message).startsWith("bad") && badAttempts.add(ModelBridge.text(message));
+        bridge.messageFailure = Failure.SERVER_ERROR;
+        bridge.serverFailure = Failure.TIMEOUT;
+        bridge.isFailing = () -> bridge.attempts == 2;
+        bridge.publish("a", List.of("m0", "m1", "m2", "bad0", "m3", "m4", "m5", "m6"));
+        bridge.run(60 * SECOND);
+
+        bridge.publish("a", List.of("bad1"));
+        bridge.run(MILLI);
+        bridge.publish("a", List.of("m7"));
+        bridge.run(60 * SECOND);
+
+        assertThat(bridge.deadLetters()).containsExactly("bad0", "bad1");
+        assertThat(badAttempts)
+                .filteredOn("bad1"::equals)
+                .as("five failures, and a retry before m7 is tried")
+                .hasSize(6);
+    }
+
     @ParameterizedTest
     @EnumSource
     void anOperatorSkipsOneBlockingMessage(Kind kind) {
