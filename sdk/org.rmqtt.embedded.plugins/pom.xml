@@ -109,6 +109,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <classesDirectory>${project.build.directory}/${project.build.finalName}.jar</classesDirectory>
           <!-- Tests see only the two shaded jars and their dependency, as an application does. -->
           <classpathDependencyScopeExclude>compile</classpathDependencyScopeExclude>
           <additionalClasspathElements>

@@ -71,6 +71,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <classesDirectory>${project.build.directory}/${project.build.finalName}.jar</classesDirectory>
           <systemPropertyVariables><rmqtt.root>${project.basedir}/../..</rmqtt.root></systemPropertyVariables>
         </configuration>
       </plugin>
