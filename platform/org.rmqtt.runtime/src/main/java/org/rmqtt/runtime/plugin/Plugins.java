@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -214,10 +215,19 @@ final class Plugins implements PluginRegistry {
 
     @Override
     public List<PluginView> plugins() {
-        List<PluginView> views = deployed();
+        return plugins(name -> true);
+    }
+
+    @Override
+    public Optional<PluginView> plugin(String name) {
+        return plugins(name::equals).stream().findFirst();
+    }
+
+    private List<PluginView> plugins(Predicate<String> isSelected) {
+        List<PluginView> views = deployed(isSelected);
         for (Bundle bundle : context.getBundles()) {
             if (!deployments.has(bundle)) {
-                names(bundle).forEach(name -> views.add(view(name, bundle)));
+                names(bundle).stream().filter(isSelected).forEach(name -> views.add(view(name, bundle)));
             }
         }
 
@@ -234,17 +244,22 @@ final class Plugins implements PluginRegistry {
                 views.add(new PluginView(name, "", State.UNKNOWN, "no bundle provides this plug-in"));
             }
         }
+        views.removeIf(view -> !isSelected.test(view.name()));
         views.sort(Comparator.comparing(PluginView::name));
         return views;
     }
 
     /** The plug-ins that are not shipped. A deployed library is among them only while it fails, under its symbolic name. */
     List<PluginView> deployed() {
+        return deployed(name -> true);
+    }
+
+    private List<PluginView> deployed(Predicate<String> isSelected) {
         List<PluginView> views = new ArrayList<>(deployments.ignoredJars());
         for (Bundle bundle : deployments.bundles()) {
             try {
-                names(bundle).forEach(name -> views.add(view(name, bundle)));
-                if (names(bundle).isEmpty()) {
+                names(bundle).stream().filter(isSelected).forEach(name -> views.add(view(name, bundle)));
+                if (names(bundle).isEmpty() && isSelected.test(bundle.getSymbolicName())) {
                     Optional.of(view(bundle.getSymbolicName(), bundle))
                             .filter(view -> view.state() == State.FAILED)
                             .ifPresent(views::add);

@@ -69,8 +69,9 @@ public final class PluginActions {
 
     /** Whether a plug-in runs. */
     boolean isOn(String name) {
-        return registry.plugins().stream()
-                .anyMatch(each -> each.name().equals(name) && each.state() == PluginView.State.ACTIVE);
+        return registry.plugin(name)
+                .filter(view -> view.state() == PluginView.State.ACTIVE)
+                .isPresent();
     }
 
     CompletionStage<JsonElement> run(String what, JsonObject with) {
@@ -123,10 +124,7 @@ public final class PluginActions {
     }
 
     PluginView view(String name) {
-        return registry.plugins().stream()
-                .filter(each -> each.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> ApiException.missing("unknown plug-in " + name));
+        return registry.plugin(name).orElseThrow(() -> ApiException.missing("unknown plug-in " + name));
     }
 
     static void requireStoppable(String name) {
