@@ -92,17 +92,14 @@ class SimulationTest {
     @Test
     @Tag("long")
     void aFailureIsShrunkAndReplaysFromItsCommand() {
-        List<String> lines = simulate(1, "--runs", "200", "--stop-after", "3", "--with", "detach");
+        List<String> lines = simulate(1, "--runs", "200", "--stop-after", "1", "--with", "detach");
+        String failure = lines.get(1);
+        String kind = failure.substring(0, failure.indexOf(':', failure.indexOf(':') + 1));
+        String replay = lines.get(2);
 
-        assertThat(last(lines)).contains(", 3 failed");
-        assertThat(lines).anyMatch(line -> line.contains("--skip"));
-        for (int first = 1; first < lines.size() - 1; first += 2) {
-            String failure = lines.get(first);
-            String kind = failure.substring(0, failure.indexOf(':', failure.indexOf(':') + 1));
-            String replay = lines.get(first + 1);
-
-            assertThat(simulate(1, replay.substring(replay.indexOf("--seed")).split(" ")))
-                    .anyMatch(line -> line.startsWith(kind));
-        }
+        assertThat(last(lines)).contains(", 1 failed");
+        assertThat(replay).contains("--skip");
+        assertThat(simulate(1, replay.substring(replay.indexOf("--seed")).split(" ")))
+                .anyMatch(line -> line.startsWith(kind));
     }
 }

@@ -19,6 +19,7 @@ final class NumberedTraffic implements AutoCloseable {
     private static final int WINDOW = 10;
 
     private final Semaphore window = new Semaphore(WINDOW);
+    private final AtomicInteger published = new AtomicInteger();
     private final AtomicInteger received = new AtomicInteger();
     private final AtomicReference<String> gap = new AtomicReference<>();
     private final Client subscriber;
@@ -36,14 +37,12 @@ final class NumberedTraffic implements AutoCloseable {
     }
 
     private int publish() throws Exception {
-        int acknowledged = 0;
         while (!isFinishing) {
             window.acquire();
-            publisher.publish(TOPIC, Integer.toString(acknowledged), 1);
-            acknowledged++;
+            publisher.publish(TOPIC, Integer.toString(published.getAndIncrement()), 1);
             Traffic.pace();
         }
-        return acknowledged;
+        return published.get();
     }
 
     private void receive(String message) {
@@ -60,7 +59,7 @@ final class NumberedTraffic implements AutoCloseable {
 
     /** Waits until a message that is published from now on has arrived, and none before it is missing. */
     void awaitProgress(String after) throws Exception {
-        int target = received.get() + WINDOW + 1;
+        int target = published.get() + 1;
         until("messages flow after " + after, () -> received.get() >= target || publishing.isDone() || !isConnected());
         assertThat(isConnected()).as("clients are connected after %s", after).isTrue();
         assertThat(gap.get()).as("a gap after %s", after).isNull();
