@@ -3,11 +3,12 @@ package org.rmqtt.itest.arch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.state.DataFormat;
@@ -15,9 +16,6 @@ import org.rmqtt.test.support.SourceTree;
 
 /** What a rollback relies on: the table of formats, and the list of new keys. */
 class DataFormatsIT {
-    private static final Pattern WRITES = Pattern.compile(
-            "DataOutputStream|Files\\.(write|newOutputStream|newBufferedWriter)|(Owner|Whole)File\\.write|new StateFile|\\.put(Int|Long)\\(");
-
     /** They write for other programs, write what lives no longer than a process or a build, or copy bytes that another class defines. */
     private static final List<String> NO_FORMAT = List.of(
             "RecordSizeLimit",
@@ -38,54 +36,91 @@ class DataFormatsIT {
             "ServiceLoaderCalls",
             "JarCache",
             "ShellFile",
-            "FolderLock",
-            "raft/disk/Disk",
-            "VerifiedCopy");
+            "LogFile",
+            "LogSettings",
+            "Disk");
 
-    private static List<String> changed(FormatSources sources) {
+    private static final List<FormatClasses.SampleTest> SAMPLE_TESTS = FormatClasses.sampleTests();
+
+    private static List<String> changed(ProtoSchemas schemas) {
         return Stream.of(DataFormat.values())
-                .filter(format -> !sources.fingerprint(format).equals(format.fingerprint()))
-                .map(format -> format + " " + sources.fingerprint(format))
+                .filter(format -> !schemas.fingerprint(format).equals(format.fingerprint()))
+                .map(format -> format + " " + schemas.fingerprint(format))
                 .toList();
     }
 
+    private static String directory(DataFormat format) {
+        return format.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
     @Test
-    void noFormatChangesWithoutItsRow() throws IOException {
-        assertThat(changed(new FormatSources()))
+    void noSchemaChangesWithoutItsRow() throws IOException {
+        assertThat(changed(new ProtoSchemas()))
                 .as("formats with a new fingerprint; the comment of DataFormat says what to do")
                 .isEmpty();
     }
 
     @Test
-    void aChangedFieldOrEncodingIsNoticedButAMessageIsNot() throws IOException {
-        FormatSources sources = new FormatSources();
-        sources.edit("Greeting", "invalid handshake", "the handshake is invalid");
-        assertThat(changed(sources)).isEmpty();
+    void aChangedFieldIsNoticedInTheRowOfItsLevelButACommentIsNot() throws IOException {
+        ProtoSchemas schemas = new ProtoSchemas();
+        schemas.edit("kept.proto", "bytes missing = 17;", "// bytes old = 98;\n  bytes missing = 17; // comment");
+        assertThat(changed(schemas)).isEmpty();
 
-        sources.edit("Greeting", "writeInt(level)", "writeShort(level)");
-        sources.edit("kept.proto", "bytes missing = 17;", "bytes missing = 17;\n  int64 added = 99;");
-        assertThat(changed(sources))
+        schemas.edit("kept.proto", "bytes missing = 17;", "bytes missing = 17;\n  int64 added = 99;");
+        schemas.edit("snapshot.proto", "string zone =", "bytes zone =");
+        assertThat(changed(schemas))
                 .map(line -> line.replaceFirst(" .*", ""))
-                .containsExactly("CLUSTER_IDENTITY", "JOURNAL_RECORDS");
+                .containsExactly("JOURNAL_RECORDS", "ZONES");
     }
 
     @Test
-    void everyWriterIsInTheTable() throws IOException {
-        FormatSources sources = new FormatSources();
-        Set<String> unlisted = new TreeSet<>();
-        sources.files().forEach((path, text) -> {
-            if (path.endsWith(".proto") || WRITES.matcher(text).find()) {
-                unlisted.add(path);
-            }
-        });
-        Stream.concat(
-                        Stream.of(DataFormat.values()).flatMap(format -> format.definitions().stream()),
-                        NO_FORMAT.stream())
-                .filter(definition -> !FormatSources.isField(definition))
-                .map(sources::path)
-                .forEach(unlisted::remove);
+    void everySchemaIsInTheTable() throws IOException {
+        assertThat(new ProtoSchemas().unlistedFiles())
+                .as("add these to DataFormat")
+                .isEmpty();
+    }
 
-        assertThat(unlisted).as("add these to DataFormat").isEmpty();
+    @Test
+    void everyRowHasSamplesOrASchema() {
+        List<String> directories = SAMPLE_TESTS.stream()
+                .map(test -> test.file().replaceFirst("/.*", ""))
+                .toList();
+
+        assertThat(Stream.of(DataFormat.values())
+                        .filter(format -> format.definitions().isEmpty())
+                        .map(DataFormatsIT::directory))
+                .as("each of these directories of cnf/formats needs a @FormatSample test")
+                .isSubsetOf(directories);
+        assertThat(directories)
+                .as("each directory of cnf/formats needs a row in DataFormat")
+                .isSubsetOf(Stream.of(DataFormat.values())
+                        .map(DataFormatsIT::directory)
+                        .toList());
+    }
+
+    @Test
+    void everySampleHasExactlyOneTest() throws IOException {
+        Path samples = SourceTree.root().resolve("cnf/formats");
+        try (Stream<Path> files = Files.walk(samples)) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .map(file -> samples.relativize(file).toString().replace('\\', '/')))
+                    .as(
+                            "the files in cnf/formats, compared with the @FormatSample tests of the classes named *FormatTest")
+                    .containsExactlyInAnyOrderElementsOf(SAMPLE_TESTS.stream()
+                            .map(FormatClasses.SampleTest::file)
+                            .toList());
+        }
+    }
+
+    @Test
+    void everyWriterHasASample() {
+        Set<String> unsampled = FormatClasses.writers();
+        SAMPLE_TESTS.forEach(test -> test.writers().forEach(unsampled::remove));
+
+        assertThat(unsampled)
+                .map(name -> name.substring(name.lastIndexOf('.') + 1))
+                .as("a class that writes bytes is a writer of a @FormatSample test, or else is in NO_FORMAT")
+                .containsExactlyInAnyOrderElementsOf(NO_FORMAT);
     }
 
     @Test

@@ -1,0 +1,37 @@
+package org.rmqtt.http.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.test.support.format.FormatSample;
+import org.rmqtt.test.support.format.Sample;
+
+class TokenFormatTest {
+    @FormatSample(file = "tokens-audit-log-and-alarms/tokens.txt", writers = Tokens.class)
+    void tokens(Sample sample, @TempDir Path data) throws IOException {
+        Tokens tokens = new Tokens(data.resolve("tokens"), "configured", () -> 1000);
+        tokens.replaceMain("replacement");
+        tokens.merge(Stream.of(Scope.values())
+                .map(scope -> new Tokens.Token(Tokens.hash(scope.word()), scope.word(), scope, 500, 2000, 900))
+                .toList());
+        sample.addFiles(data);
+        sample.add("digest", tokens.digest());
+
+        Tokens read = new Tokens(data.resolve("tokens"), "configured", () -> 1000);
+        assertThat(read.all()).isEqualTo(tokens.all());
+        assertThat(read.caller("replacement")).isPresent();
+    }
+
+    @FormatSample(file = "tokens-audit-log-and-alarms/rows.txt", writers = RecentRows.class)
+    void rows(Sample sample, @TempDir Path data) throws IOException {
+        List<JsonObject> rows = List.of(Json.of("number", 1, "text", "two\nlines"), Json.of("number", 2));
+        rows.forEach(new RecentRows(data.resolve("rows"))::add);
+        sample.addFiles(data);
+        assertThat(new RecentRows(data.resolve("rows")).last(5)).isEqualTo(rows);
+    }
+}
