@@ -16,7 +16,6 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
@@ -48,16 +47,10 @@ final class Sending {
 
     private static final int STRIKES = 5;
 
-    /** The window of a new connection, so that a server with a rate limit does not discard a whole backlog. */
-    private static final int INITIAL_WINDOW = 100;
-
     /** A full window wakes the bridge when it has room for several messages, so that they share a TLS record and a TCP segment. */
     private static final int REFILL = 8;
 
     private static final int MAX_DROPS = 5;
-
-    /** Further drops of one message say more about that message than about the rate. */
-    private static final int DROPS_WITH_BACKOFF = 2;
 
     private static final Set<Integer> NEVER = Set.of(
             ReasonCode.NOT_AUTHORIZED.value(),
@@ -93,19 +86,13 @@ final class Sending {
     private Output output;
     private ResponseTimer timer;
     private SendRate rate;
+    private SendWindow window;
     private DropDetector drops;
     private final NavigableSet<Flight> throttled =
             new TreeSet<>(Comparator.comparingLong(flight -> flight.firstOffset));
 
-    /** Messages up to this offset were sent before the last backoff, and cause no other. */
-    private long backoffOffset;
-
-    private long connectedNanos;
-
-    /** The responses by which the window has grown. */
-    private long answers;
-
-    private long window;
+    private boolean hasResponse;
+    private long receiveMaximum;
     private long mostBytes;
     private QoS mostQos;
     private boolean retains;
@@ -137,16 +124,21 @@ final class Sending {
         channel = newChannel;
         timer = newTimer;
         output = new Output(channel, timer);
-        connectedNanos = clock.getAsLong();
-        rate = new SendRate(site.settings().number("max_publishes_per_second"), connectedNanos);
-        drops = new DropDetector();
+        long now = clock.getAsLong();
+        rate = new SendRate(site.settings().number("max_publishes_per_second"), now);
+        window = new SendWindow(now);
+        drops = new DropDetector(site.settings().duration("timeout"));
         throttled.clear();
-        backoffOffset = 0;
-        answers = 0;
-        flights.values().forEach(flight -> flight.firstOffset = 0);
+        hasResponse = false;
+        flights.values().forEach(flight -> {
+            flight.firstOffset = 0;
+            flight.lastOffset = 0;
+        });
         server = MqttLink.address(channel);
         host = server.substring(0, server.lastIndexOf(':') + 1);
-        window = Packets.number(ack.properties(), MqttProperties.RECEIVE_MAXIMUM, 0xFFFF);
+        receiveMaximum = Math.min(
+                Packets.number(ack.properties(), MqttProperties.RECEIVE_MAXIMUM, 0xFFFF),
+                0xFFFF - EXACT_IDS - RetainedFetches.MAX_IN_FLIGHT - 1);
         mostBytes = Math.min(
                 Packets.LARGEST, Packets.number(ack.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Packets.LARGEST));
         if (openExact + leftovers > 0 && !site.isLink() && qos2.failed()) {
@@ -225,15 +217,15 @@ final class Sending {
         // one more disconnect confirms an earlier rejection
         boolean wasRejected = flight == null && parcel.note() instanceof Flight earlier && earlier.strikes >= STRIKES;
         boolean isRepeated = flight != null && flight.tries >= TRIES_IN_COMPANY;
-        boolean goesAlone = wasRejected || isRepeated && (answers == 0 || flight.strikes > 0);
+        boolean goesAlone = wasRejected || isRepeated && (!hasResponse || flight.strikes > 0);
         long now = clock.getAsLong();
         if (!throttled.isEmpty()
                 || !rate.admits(now)
+                || (qos != QoS.AT_MOST_ONCE && !window.hasRoom(isRepeated, now))
                 || (byteWindow != null && !byteWindow.admits(output.offset(), timer.confirmedOffset(), now))
-                || !hasRoom(qos, goesAlone ? 1 : window(isRepeated, now))
+                || !hasRoom(qos, goesAlone ? 1 : receiveMaximum)
                 || (flight == null && qos == QoS.EXACTLY_ONCE && !hasFreeExactId())) {
-            isWaitedFor = true;
-            refillAt = open - Math.min(REFILL, open / 3);
+            awaitRoom();
             return false;
         }
         String topic = rule.topic().apply(parcel);
@@ -307,15 +299,16 @@ final class Sending {
     private void transmitted(Flight flight) {
         flight.isKnown = true;
         flight.lastOffset = output.endRequest();
+        window.sent();
         if (!isV5 && flight.qos == QoS.AT_LEAST_ONCE) {
             drops.sent(flight);
         }
     }
 
-    /** It grows with each response. It also grows with each second, because only a later message reveals that a full window was discarded. */
-    private long window(boolean isRepeated, long now) {
-        long grown = (isRepeated ? 1 : INITIAL_WINDOW) + answers + TimeUnit.NANOSECONDS.toSeconds(now - connectedNanos);
-        return Math.min(grown, Math.min(window, 0xFFFF - EXACT_IDS - RetainedFetches.MAX_IN_FLIGHT - 1));
+    private void awaitRoom() {
+        isWaitedFor = true;
+        // a server that throttles may answer only one of the messages in flight
+        refillAt = open - (window.wasThrottled() ? 1 : Math.min(REFILL, open / 3));
     }
 
     private boolean hasRoom(QoS qos, long limit) {
@@ -393,10 +386,14 @@ final class Sending {
         }
     }
 
-    /** Sends throttled messages again, in order, as far as the rate allows. */
+    /** Sends throttled messages again, in order, as far as the window and the rate allow. */
     synchronized void retry() {
         long now = clock.getAsLong();
-        while (!throttled.isEmpty() && rate.admits(now)) {
+        while (!throttled.isEmpty()) {
+            if (!rate.admits(now) || !window.hasRoom(false, now)) {
+                awaitRoom();
+                return;
+            }
             Flight flight = throttled.pollFirst();
             write(flight.parcel, flight, flight.topic, flight.flags);
             transmitted(flight);
@@ -431,9 +428,8 @@ final class Sending {
 
     /** Call it a few times a second. */
     synchronized void checkDrops() throws IOException {
-        if (backoffOffset > 0 && alone == null) {
-            // this server discards messages, so a PINGRESP reveals the last ones of a backlog too
-            drops.passed(timer.confirmedOffset(), clock.getAsLong());
+        if (alone == null) {
+            drops.confirmed(timer.confirmedOffset(), clock.getAsLong());
         }
         for (Flight flight : drops.takeDropped(clock.getAsLong())) {
             if (flight.drops + 1 < MAX_DROPS) {
@@ -447,16 +443,16 @@ final class Sending {
     }
 
     private void throttle(Flight flight, String why) throws IOException {
-        boolean backsOff = ++flight.drops <= DROPS_WITH_BACKOFF && flight.lastOffset > backoffOffset;
-        if (flight.drops >= MAX_DROPS || backsOff && !rate.backOff(clock.getAsLong())) {
+        if (++flight.drops >= MAX_DROPS) {
             throw new IOException("the server rejected a message: " + why);
         }
-        if (backsOff) {
-            backoffOffset = output.offset();
+        if (!window.wasThrottled()) {
             site.complain("the server throttles messages (" + why
                     + "), and retries can reorder them; set max_publishes_per_second below its rate limit");
         }
-        throttled.add(flight);
+        if (throttled.add(flight)) {
+            window.throttled(clock.getAsLong());
+        }
     }
 
     /** PUBACK, PUBREC or PUBCOMP. */
@@ -486,9 +482,7 @@ final class Sending {
         } else if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
             refused(flight, code, Packets.words(code, answer.properties()));
         } else {
-            long now = clock.getAsLong();
-            rate.accepted(now);
-            drops.acknowledged(flight, now);
+            drops.acknowledged(flight, clock.getAsLong());
             land(flight).delivered();
         }
     }
@@ -513,10 +507,12 @@ final class Sending {
 
     private Parcel land(Flight flight) {
         flights.remove(flight.packetId);
-        throttled.remove(flight);
+        // the window has only what was sent on this connection, and is not waiting for a retry
+        if (!throttled.remove(flight) && flight.lastOffset > 0) {
+            window.answered();
+        }
         latestRetained.remove(flight.topic, flight);
-        // until the rate is limited, a larger window would only add to the discarded messages
-        answers += backoffOffset == 0 && drops.hasGap() ? 0 : 1;
+        hasResponse = true;
         open--;
         openExact -= flight.qos == QoS.EXACTLY_ONCE ? 1 : 0;
         alone = alone == flight ? null : alone;

@@ -17,7 +17,9 @@ import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +45,12 @@ final class ModelServer {
     /** How many messages of 1,000 bytes follow each SUBACK. */
     int retained;
 
+    /** How long the acknowledgement of a topic that contains "slow" takes. */
+    double slowSeconds;
+
+    private record Delayed(double dueSeconds, MqttMessage packet) {}
+
+    private final Deque<Delayed> delayed = new ArrayDeque<>();
     private final DoubleSupplier seconds;
     private final Set<Integer> unreleased = new HashSet<>();
     private final List<MqttMessage> late = new ArrayList<>();
@@ -54,7 +62,15 @@ final class ModelServer {
         this.seconds = seconds;
     }
 
+    /** Sends the delayed acknowledgements that are due. */
+    void tick() {
+        while (!delayed.isEmpty() && delayed.element().dueSeconds <= seconds.getAsDouble()) {
+            channel.writeOutbound(delayed.remove().packet);
+        }
+    }
+
     EmbeddedChannel accept() {
+        delayed.clear();
         channel = new EmbeddedChannel(
                 MqttEncoder.INSTANCE, new MqttDecoder(Packets.LARGEST), new SimpleChannelInboundHandler<MqttMessage>() {
                     @Override
@@ -149,11 +165,14 @@ final class ModelServer {
         }
         int id = packet.variableHeader().packetId();
         MqttMessageType type = qos == MqttQoS.EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK;
-        late.add(
-                0,
-                new MqttMessage(
-                        Packets.answer(type, id).fixedHeader(),
-                        new MqttPubReplyMessageVariableHeader(id, (byte) code.value(), MqttProperties.NO_PROPERTIES)));
+        MqttMessage answer = new MqttMessage(
+                Packets.answer(type, id).fixedHeader(),
+                new MqttPubReplyMessageVariableHeader(id, (byte) code.value(), MqttProperties.NO_PROPERTIES));
+        if (packet.variableHeader().topicName().contains("slow")) {
+            delayed.add(new Delayed(seconds.getAsDouble() + slowSeconds, answer));
+            return;
+        }
+        late.add(0, answer);
         if (!packet.variableHeader().topicName().contains("late")) {
             channel.writeOutbound(late.toArray());
             late.clear();

@@ -147,6 +147,7 @@ final class SimulatedUplink {
             nextTurn = now + TURN;
             turn();
         }
+        server.tick();
         up.take(near);
         down.take(far);
         if (!far.isOpen()) {

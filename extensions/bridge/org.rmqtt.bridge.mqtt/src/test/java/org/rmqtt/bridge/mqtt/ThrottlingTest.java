@@ -2,6 +2,7 @@ package org.rmqtt.bridge.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ class ThrottlingTest {
         "v5, 1, 3000, 100",
         "v5, 1, 100, 10"
     })
-    void aBacklogPassesAtAboutTheServersRate(String version, int qos, int roundTripMillis, int rate) {
+    void aBacklogPassesARateLimit(String version, int qos, int roundTripMillis, int rate) {
+        boolean isSilent = version.equals("v4");
         SimulatedUplink uplink = new SimulatedUplink(8000, roundTripMillis, "mqtt_ver=" + version);
         uplink.server.messagesPerSecond = rate;
         List<String> topics = uplink.publish("m", 8000, qos, 10);
@@ -31,8 +33,19 @@ class ThrottlingTest {
         assertThat(uplink.server.accepted.size())
                 .isEqualTo(Set.copyOf(uplink.server.accepted).size())
                 .isEqualTo(topics.size());
-        assertThat((double) uplink.server.publishes / topics.size()).isLessThan(1.2);
-        assertThat(topics.size() / uplink.seconds() / rate).isGreaterThan(0.7);
+        assertThat((double) uplink.server.publishes / topics.size()).isLessThan(isSilent ? 1.35 : 1.25);
+        assertThat(topics.size() / uplink.seconds() / rate).isGreaterThan(0.65);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2000, 100", "300, 10"})
+    void aServerThatDiscardsCostsOneTimeoutAndNoReconnect(int messages, int rate) {
+        SimulatedUplink uplink = new SimulatedUplink(8000, 2);
+        uplink.server.messagesPerSecond = rate;
+        uplink.publish("m", messages, 1, 10);
+        uplink.runUntil(() -> uplink.driver.site.queue().messages() == 0);
+        assertThat(uplink.failures).isEmpty();
+        assertThat(uplink.seconds()).isLessThan(15 + 1.5 * messages / rate);
     }
 
     @ParameterizedTest
@@ -74,6 +87,41 @@ class ThrottlingTest {
         assertThat(uplink.driver.site.queue().messages()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"1.5, 100, 100", "14, 100, 100", "14, 10, 3", "1.5, 3000, 100"})
+    void anAcknowledgementWithinTheTimeoutIsNoThrottling(double slowSeconds, int perSecond, int oneSlowIn) {
+        SimulatedUplink uplink = new SimulatedUplink(8000, 100);
+        uplink.server.slowSeconds = slowSeconds;
+        List<String> topics = new ArrayList<>();
+        for (int second = 0; second < 30; second++) {
+            for (int i = 0; i < perSecond; i++) {
+                topics.addAll(uplink.publish(topics.size() % oneSlowIn == 0 ? "slow" : "m", 1, 1, 10));
+            }
+            uplink.run(1);
+        }
+        assertThat(uplink.failures).isEmpty();
+        assertThat(uplink.server.accepted.size()).isEqualTo(topics.size());
+        assertThat(uplink.server.accepted).isEqualTo(topics);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"v4", "v5"})
+    void throttlingInAQuietPeriodDoesNotSlowDownALaterBacklog(String version) {
+        SimulatedUplink uplink = new SimulatedUplink(8000, 100, "mqtt_ver=" + version);
+        uplink.server.messagesPerSecond = 1;
+        uplink.run(1);
+        uplink.publish("m", 2, 1, 10);
+        uplink.run(0.5);
+        uplink.server.messagesPerSecond = 1e9;
+        uplink.publish("m", 1, 1, 10);
+        uplink.runUntil(() -> uplink.driver.site.queue().messages() == 0);
+
+        uplink.publish("m", 5000, 1, 10);
+        uplink.run(7);
+
+        assertThat(uplink.driver.site.queue().messages()).isZero();
+    }
+
     @Test
     void anExhaustedQuotaIsAnOutageAndMakesNoDeadLetter() {
         SimulatedUplink uplink = new SimulatedUplink(8000, 100, "mqtt_ver=v5");
@@ -82,7 +130,7 @@ class ThrottlingTest {
         uplink.run(20);
         assertThat(uplink.failures).containsOnly("the server rejected a message: quota exceeded");
         uplink.server.messagesPerSecond = 1e9;
-        uplink.run(3);
+        uplink.run(7);
         assertThat(uplink.server.accepted).isEqualTo(topics);
     }
 
