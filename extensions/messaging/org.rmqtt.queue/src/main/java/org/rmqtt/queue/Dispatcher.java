@@ -305,6 +305,7 @@ final class Dispatcher {
     }
 
     private void disconnected(Job job, Worker worker) {
+        job.needsIdleConsumer = job.lastFailure == Failure.DISCONNECT;
         if (worker.hasEndedOldest) {
             putBack(job);
         } else {
@@ -335,6 +336,7 @@ final class Dispatcher {
     private void failed(Job job, Worker worker, Failure failure) {
         areRetriesFailing |= job.attempts.failures() > 0;
         job.lastFailure = failure;
+        job.needsIdleConsumer &= failure == Failure.DISCONNECT;
         if (policy.failed(job.attempts, worker.health, definition.maxDeliveries(), ticks.now())
                 == FailurePolicy.Verdict.DEAD_LETTER) {
             giveUp(job, failure.reason);

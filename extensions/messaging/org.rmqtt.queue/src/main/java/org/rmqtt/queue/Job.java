@@ -50,6 +50,9 @@ final class Job extends LinkedSet.Element<Job> {
     @Nullable
     Failure lastFailure;
 
+    /** It has failed by the end of a connection, and the connection of its retry has ended too. */
+    boolean needsIdleConsumer;
+
     /** A consumer has acknowledged it after the timeout, while another one had it. */
     boolean isProcessed;
 

@@ -13,7 +13,7 @@ final class JobSelector {
     private final Ticks ticks;
     private final QueueDefinition definition;
 
-    /** The consumer that gets no messages, because a job has waited too long for an idle one. */
+    /** The consumer that gets no messages, because a job waits for an idle one. */
     private @Nullable Worker draining;
 
     JobSelector(Jobs jobs, Set<Worker> workers, FailurePolicy policy, Ticks ticks, QueueDefinition definition) {
@@ -42,7 +42,7 @@ final class JobSelector {
                 draining = null;
                 return forIdle;
             }
-            if (drainsFor(forIdle, worker)) {
+            if (drains(worker)) {
                 return null;
             }
         }
@@ -60,10 +60,7 @@ final class JobSelector {
         return ticks.now() - job.position.dueAt() >= Ticks.of(time);
     }
 
-    private boolean drainsFor(Job job, Worker worker) {
-        if (!hasWaited(job, definition.ackTimeout())) {
-            return false;
-        }
+    private boolean drains(Worker worker) {
         if (draining == null || !draining.health.isWorking()) {
             draining = worker;
         }

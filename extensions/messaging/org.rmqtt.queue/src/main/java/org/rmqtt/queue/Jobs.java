@@ -59,7 +59,7 @@ final class Jobs {
     /** Delivered, but not known to have been tried. */
     final Line returned = new Line();
 
-    /** Rejected, or timed out once. */
+    /** Rejected, timed out once, or the oldest message of one lost connection. */
     final Line failed = new Line();
 
     /** Timed out repeatedly. These may occupy a consumer for long, so the others go first. */
@@ -113,7 +113,7 @@ final class Jobs {
     void retry(Job job, long dueAt) {
         if (job.timeouts > 1) {
             slow.add(job, dueAt);
-        } else if (job.lastFailure == Job.Failure.DISCONNECT) {
+        } else if (job.needsIdleConsumer) {
             forIdleConsumer.add(job, dueAt);
         } else {
             (job.isRetry() ? failed : returned).add(job, dueAt);

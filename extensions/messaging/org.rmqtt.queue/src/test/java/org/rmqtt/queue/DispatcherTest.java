@@ -164,6 +164,33 @@ class DispatcherTest {
     }
 
     @Test
+    void theMessagesOfALostConsumerGoToOneThatIsBusyWithALongJob() {
+        ModelQueue queue = new ModelQueue(new SplittableRandom(Seeds.first()), Map.of("ack_timeout", "10m"));
+        IntStream.range(0, 2000).forEach(i -> queue.publish("a", i == 4));
+        queue.addConsumer(Kind.BROKEN, Failure.IGNORE, 4);
+        queue.run(1);
+        queue.addConsumer(Kind.HEALTHY, Failure.IGNORE, 4);
+        queue.run(1);
+
+        queue.consumers.remove(0).crash();
+        queue.run(2);
+
+        assertThat(queue.items.subList(0, 4)).allMatch(item -> item.isProcessed);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SLOW", "PARALLEL"})
+    void aMessageThatCrashesBusyConsumersBecomesADeadLetterDespiteABacklog(Kind kind) {
+        ModelQueue queue = new ModelQueue(new SplittableRandom(Seeds.first()), Map.of("ack_timeout", "10m"));
+        IntStream.range(0, 2000).forEach(i -> queue.publish("a", i == 30));
+        IntStream.range(0, 3).forEach(i -> queue.addConsumer(kind, Failure.CRASH, 4));
+
+        queue.run(120);
+
+        assertThat(queue.deadLetters()).containsExactly(30);
+    }
+
+    @Test
     void hiddenMessagesWaitForAConsumerWithAccessAndDelayNoOthers() {
         ModelQueue queue = withBacklog(0, 500);
         queue.addConsumer(Kind.WITHOUT_ACCESS, Failure.REJECT, 64);

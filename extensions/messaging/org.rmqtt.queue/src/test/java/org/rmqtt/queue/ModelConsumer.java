@@ -14,6 +14,8 @@ final class ModelConsumer {
     enum Kind {
         HEALTHY,
         SLOW,
+        /** Slow, but gets to a bad message while earlier ones are unacknowledged. It can only crash on it. */
+        PARALLEL,
         /** Fails a tenth of its messages. */
         FLAKY,
         /** Fails what exceeds five messages per second. */
@@ -76,6 +78,9 @@ final class ModelConsumer {
             answeredPosition = position;
             queue.dispatcher.join(worker);
         }
+        if (kind == Kind.PARALLEL && prefetched.stream().anyMatch(each -> ((ModelQueue.Item) each.job.lease).isBad)) {
+            exit(now, false);
+        }
         for (int i = 0; i < 8 && now >= busyUntil && !prefetched.isEmpty(); i++) {
             handleNext(now);
         }
@@ -112,7 +117,7 @@ final class ModelConsumer {
         }
         position++;
         queue.attempted(item);
-        busyUntil = kind == Kind.SLOW ? now + random.nextInt(1, 15) : now;
+        busyUntil = kind == Kind.SLOW || kind == Kind.PARALLEL ? now + random.nextInt(1, 15) : now;
         if (!fails(item)) {
             item.isProcessed = true;
             answer(Outcome.ACKNOWLEDGED);
