@@ -100,6 +100,12 @@ final class RetainedDebt {
         return !replays.isEmpty();
     }
 
+    /** Whether a pending replay may match a topic. With too many of them to compare, it may. */
+    boolean mayReplay(String topic) {
+        return replays.size() > MAX_ORDERED_FILTERS
+                || replays.values().stream().anyMatch(replay -> replay.mayMatch(topic));
+    }
+
     /** Queues up to so many pending messages now, as far as they are in memory and the loop's overdraft allows. */
     void queueAhead(int messages) {
         if (isSending) {

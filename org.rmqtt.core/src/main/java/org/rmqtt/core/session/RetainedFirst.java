@@ -1,10 +1,12 @@
 package org.rmqtt.core.session;
 
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 
 /**
- * Orders live messages behind the retained messages of a new subscription. They overtake when too many wait, or after a timeout.
- * Confined to the session's loop.
+ * Orders the live messages of a new subscription behind its retained messages, and also those that the client publishes to itself. They overtake
+ * when too many wait, or after a timeout. Live messages stay in order, so any other one takes them along. Confined to the session's loop.
  */
 final class RetainedFirst {
     private static final int MAX_MESSAGES = 1000;
@@ -30,6 +32,11 @@ final class RetainedFirst {
     /** Sends a live message, now or later. */
     void accept(Queued entry) {
         if (!isOvertaken && retained.isReplaying() && outbound.isLive()) {
+            if (!followsRetained(entry.message())) {
+                sendWaiting();
+                send(entry);
+                return;
+            }
             // half of the session's queue stays free, so that waiting drops nothing
             int room = Math.min(MAX_MESSAGES, outbound.maxQueued() / 2) - outbound.queued() - live.size();
             if (outbound.session().inbox().stores(entry.qos())) {
@@ -42,6 +49,14 @@ final class RetainedFirst {
         }
         release();
         send(entry);
+    }
+
+    /** A client may publish a marker to itself, to find the end of the retained messages. */
+    private boolean followsRetained(Message message) {
+        Origin origin = message.origin();
+        return (origin.kind() == Origin.Kind.CUSTOM
+                        && outbound.session().clientId().equals(origin.clientId()))
+                || retained.mayReplay(message.topic());
     }
 
     private void delay(Queued entry) {
@@ -65,6 +80,10 @@ final class RetainedFirst {
     /** Sends the live messages that wait. */
     void release() {
         isOvertaken = retained.isReplaying();
+        sendWaiting();
+    }
+
+    private void sendWaiting() {
         if (isReleasing) {
             return;
         }

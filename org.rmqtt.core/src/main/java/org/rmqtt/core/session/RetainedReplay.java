@@ -105,6 +105,11 @@ public final class RetainedReplay {
         return filter != null && Topics.matches(filter, DirectTopics.shown(slot.topic()));
     }
 
+    /** A list of topics has lost its filter, so it may match any. */
+    boolean mayMatch(String topic) {
+        return filter == null || Topics.matches(filter, DirectTopics.shown(topic));
+    }
+
     /** Visits one node of the index, and returns the cost in steps. */
     private int advance() {
         int last = cursors.size() - 1;

@@ -33,6 +33,7 @@ class RetainedFirstTest extends ClusterScenario {
         subscriber = new SimClient(cluster, "subscriber", isClean).withMaxQueued(MAX_QUEUED);
         subscriber.acknowledgeManually(unacknowledged::add);
         connect(subscriber, 1);
+        subscribe(subscriber, "commands", QoS.AT_LEAST_ONCE);
         subscribe(subscriber, "t/#", QoS.AT_LEAST_ONCE);
     }
 
@@ -53,6 +54,44 @@ class RetainedFirstTest extends ClusterScenario {
 
         receive(RETAINED + 2);
         assertThat(subscriber.received()).endsWith("first", "second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, AT_MOST_ONCE", "true, AT_LEAST_ONCE", "false, AT_MOST_ONCE", "false, AT_LEAST_ONCE"})
+    void aMessageOfAnotherSubscriptionWaitsOnlyForTheWindow(boolean isClean, QoS qos) {
+        start(isClean);
+        settle();
+        int window = subscriber.deliveries().size();
+        publisher.publish("commands", "stop", qos);
+        settle();
+        publisher.publish("t/live", "later", qos);
+        settle();
+
+        receive(RETAINED + 2);
+        assertThat(subscriber.received().indexOf("stop")).isEqualTo(window).isLessThan(RETAINED);
+        assertThat(subscriber.received()).endsWith("later");
+    }
+
+    @Test
+    void liveMessagesOfDifferentSubscriptionsStayInOrder() {
+        start(true);
+        publisher.publish("t/live", "first", QoS.AT_LEAST_ONCE);
+        publisher.publish("commands", "second", QoS.AT_LEAST_ONCE);
+        settle();
+
+        receive(RETAINED + 2);
+        assertThat(subscriber.received()).containsSequence("first", "second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, AT_MOST_ONCE", "true, AT_LEAST_ONCE", "false, AT_MOST_ONCE", "false, AT_LEAST_ONCE"})
+    void aClientsOwnMarkerOnAnotherSubscriptionFollows(boolean isClean, QoS qos) {
+        start(isClean);
+        subscriber.publish("commands", "marker", qos);
+        settle();
+
+        receive(RETAINED + 1);
+        assertThat(subscriber.received()).endsWith("marker");
     }
 
     @Test
