@@ -97,12 +97,12 @@ final class BootWait {
         return cluster;
     }
 
-    /** Access fails closed without being asked to. Any other plug-in that promises no readiness may merely use the storage or the cluster. */
+    /** A plug-in that promises no readiness keeps clients out only if it declares itself a security plug-in. */
     private PluginKind kind(String name) {
         if (plugins.isAwaited(name) || !plugins.observe(name).reports().isEmpty()) {
             return plugins.kind(name);
         }
-        return plugins.usesSecurity(name) ? PluginKind.SECURITY : PluginKind.OTHER;
+        return plugins.declaresSecurity(name) ? PluginKind.SECURITY : PluginKind.OTHER;
     }
 
     /** Returns why a plug-in is not ready in the end; empty if it is, or need not be. */

@@ -1,73 +1,137 @@
 package org.rmqtt.runtime.plugin;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.Constants;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.plugin.Addressing;
+import org.rmqtt.api.plugin.AutoSubscriber;
+import org.rmqtt.api.plugin.ClientLimiter;
+import org.rmqtt.api.plugin.DeliveryInterceptor;
+import org.rmqtt.api.plugin.FilterInterceptor;
+import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.api.tenant.TenantResolver;
 
-/** What a plug-in is to the node. Only the first three kinds keep clients out while they are not ready. */
+/**
+ * What a plug-in is to the node. Only the first three kinds keep clients out while they are not ready. The kind is read from the
+ * bundle's metadata, because a plug-in that has failed has registered no service, and may not even be resolved.
+ */
 enum PluginKind {
     CLUSTER(CommandLog.class),
     SECURITY(Authenticator.class, Authorizer.class, Gatekeeper.class, TenantResolver.class),
     STORAGE(Journal.class, RetainStore.class, MessageStore.class),
-    OTHER;
+    OTHER(
+            BrokerListener.class,
+            PublishInterceptor.class,
+            FilterInterceptor.class,
+            DeliveryInterceptor.class,
+            ClientLimiter.class,
+            AutoSubscriber.class,
+            Addressing.class,
+            SharedSubscriptionStrategy.class,
+            EnhancedAuthenticator.class);
 
-    /** The service interfaces, as the constant pool of a class file has them: the length, and the internal name. */
+    /** Names the kind of a bundle that registers its services in code. */
+    static final String HEADER = "RMQTT-Kind";
+
+    private static final Pattern PROVIDE = Pattern.compile("<(?:\\w+:)?provide\\s+interface\\s*=\\s*[\"']([^\"']+)");
+
     @SuppressWarnings("ImmutableEnumChecker")
-    private final List<String> constants;
+    private final List<Class<?>> services;
 
     PluginKind(Class<?>... services) {
-        constants = Stream.of(services)
-                .map(service -> service.getName().replace('.', '/'))
-                .map(name -> (char) name.length() + name)
-                .toList();
+        this.services = List.of(services);
     }
 
     static PluginKind of(Bundle bundle) {
         return Collections.min(allOf(bundle));
     }
 
-    /**
-     * The kinds whose service interfaces the bundle's classes refer to. The classes are read, because a plug-in that has failed or is
-     * not ready has registered no service, and may not even be resolved.
-     */
+    /** The declared kinds. A bundle that declares none has the kinds whose API packages it imports, so that it fails closed. */
     static Set<PluginKind> allOf(Bundle bundle) {
-        Set<PluginKind> kinds = EnumSet.of(OTHER);
-        try {
-            Enumeration<URL> classes = bundle.findEntries("/", "*.class", true);
-            for (URL each :
-                    Collections.list(Objects.requireNonNullElse(classes, Collections.<URL>emptyEnumeration()))) {
-                try (InputStream in = each.openStream()) {
-                    kinds.addAll(ofClass(new String(in.readAllBytes(), ISO_8859_1)));
-                }
-            }
-            return kinds;
-        } catch (IOException | IllegalStateException e) {
-            // access control fails closed
-            return EnumSet.of(SECURITY);
+        Set<PluginKind> kinds = declaredBy(bundle);
+        if (kinds.isEmpty()) {
+            List<String> imports =
+                    List.of(header(bundle, Constants.IMPORT_PACKAGE).split("[,;\\s]+"));
+            // CLUSTER is left out, because its package also serves plug-ins that merely use the cluster
+            Stream.of(SECURITY, STORAGE)
+                    .filter(kind -> kind.services.stream().anyMatch(type -> imports.contains(type.getPackageName())))
+                    .forEach(kinds::add);
+            kinds.add(OTHER);
         }
+        return kinds;
     }
 
-    private static List<PluginKind> ofClass(String content) {
-        return Stream.of(values())
-                .filter(kind -> kind.constants.stream().anyMatch(content::contains))
-                .toList();
+    /** The kind in the bundle's header, and those of the services that its components provide. */
+    static Set<PluginKind> declaredBy(Bundle bundle) {
+        Set<PluginKind> kinds = EnumSet.noneOf(PluginKind.class);
+        String named = header(bundle, HEADER);
+        if (!named.isEmpty()) {
+            // a misspelled value must not open access
+            kinds.add(Stream.of(values())
+                    .filter(kind -> kind.name().equalsIgnoreCase(named))
+                    .findAny()
+                    .orElse(SECURITY));
+        }
+        try {
+            List<String> provided = providedServices(bundle);
+            Stream.of(values())
+                    .filter(kind -> kind.services.stream().anyMatch(type -> provided.contains(type.getName())))
+                    .forEach(kinds::add);
+        } catch (IOException | IllegalStateException e) {
+            // access control fails closed
+            kinds.add(SECURITY);
+        }
+        return kinds;
+    }
+
+    /** Reads the component descriptions, because SCR knows only those of started bundles. */
+    private static List<String> providedServices(Bundle bundle) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (String clause : header(bundle, "Service-Component").split(",", -1)) {
+            for (URL description : entries(bundle, clause.strip())) {
+                try (InputStream in = description.openStream()) {
+                    PROVIDE.matcher(new String(in.readAllBytes(), UTF_8))
+                            .results()
+                            .forEach(match -> names.add(match.group(1)));
+                }
+            }
+        }
+        return names;
+    }
+
+    /** The last segment of the path may have wildcards. */
+    private static List<URL> entries(Bundle bundle, String path) {
+        int slash = path.lastIndexOf('/');
+        Enumeration<URL> found = path.isEmpty()
+                ? null
+                : bundle.findEntries(slash < 0 ? "/" : path.substring(0, slash + 1), path.substring(slash + 1), false);
+        return found == null ? List.of() : Collections.list(found);
+    }
+
+    private static String header(Bundle bundle, String name) {
+        return Objects.requireNonNullElse(bundle.getHeaders("").get(name), "").strip();
     }
 }

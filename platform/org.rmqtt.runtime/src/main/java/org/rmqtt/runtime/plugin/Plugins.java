@@ -117,9 +117,9 @@ final class Plugins implements PluginRegistry {
                 : look(name).map(PluginKind::of).orElse(PluginKind.OTHER);
     }
 
-    boolean usesSecurity(String name) {
+    boolean declaresSecurity(String name) {
         return look(name)
-                .filter(bundle -> PluginKind.allOf(bundle).contains(PluginKind.SECURITY))
+                .filter(bundle -> PluginKind.declaredBy(bundle).contains(PluginKind.SECURITY))
                 .isPresent();
     }
 

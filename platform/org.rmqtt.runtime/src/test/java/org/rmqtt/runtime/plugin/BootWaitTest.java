@@ -6,18 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.apache.felix.framework.FrameworkFactory;
@@ -35,11 +32,7 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.launch.Framework;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.rmqtt.api.broker.PluginRegistry.PluginException;
-import org.rmqtt.api.cluster.CommandLog;
-import org.rmqtt.api.journal.Journal;
-import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.plugin.Readiness;
-import org.rmqtt.api.security.Authenticator;
 
 /** Which plug-ins keep clients out when they are not ready at startup. */
 class BootWaitTest {
@@ -55,14 +48,6 @@ class BootWaitTest {
     private LatePlugins late;
     private boolean awaitsFirstCluster;
     private final CompletableFuture<Void> listening = new CompletableFuture<>();
-
-    interface Security extends Authenticator {}
-
-    interface Storage extends Journal {}
-
-    interface Cluster extends CommandLog {}
-
-    interface Other extends PublishInterceptor {}
 
     @BeforeEach
     void start() throws BundleException {
@@ -86,7 +71,7 @@ class BootWaitTest {
         lifecycle.close();
     }
 
-    /** Installs an awaited plug-in that consists of one of the interfaces above. */
+    /** Installs an awaited plug-in of a kind. */
     private Bundle install(String type, String imported) throws IOException, BundleException {
         Manifest manifest = new Manifest();
         Map.of(
@@ -95,15 +80,11 @@ class BootWaitTest {
                         "Bundle-SymbolicName", "com.example",
                         "Import-Package", imported,
                         "RMQTT-Plugin", NAME,
+                        "RMQTT-Kind", type,
                         "RMQTT-Awaited", "true")
                 .forEach(manifest.getMainAttributes()::putValue);
-        String entry = getClass().getName().replace('.', '/') + "$" + type + ".class";
         ByteArrayOutputStream jar = new ByteArrayOutputStream();
-        try (JarOutputStream out = new JarOutputStream(jar, manifest);
-                InputStream in = Objects.requireNonNull(getClass().getResourceAsStream("/" + entry))) {
-            out.putNextEntry(new JarEntry(entry));
-            in.transferTo(out);
-        }
+        new JarOutputStream(jar, manifest).close();
         return context.installBundle(NAME, new ByteArrayInputStream(jar.toByteArray()));
     }
 

@@ -20,13 +20,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
 import org.rmqtt.api.broker.PluginMonitor;
-import org.rmqtt.runtime.plugin.BootWaitTest.Other;
-import org.rmqtt.runtime.plugin.BootWaitTest.Security;
-import org.rmqtt.runtime.plugin.BootWaitTest.Storage;
 import org.rmqtt.runtime.plugin.PluginStatus.State;
 import org.rmqtt.runtime.plugin.ScriptedPlugin.Behavior;
 import org.rmqtt.runtime.plugin.ScriptedPlugin.Point;
@@ -72,7 +68,7 @@ class LifecycleTest {
     }
 
     private static byte[] authenticator(int version) throws IOException {
-        return jar(NAME, version, Security.class, "RMQTT-Awaited: true");
+        return jar(NAME, version, PluginKind.SECURITY, "RMQTT-Awaited: true");
     }
 
     private Future<?> introduce(Source source) throws Exception {
@@ -98,7 +94,7 @@ class LifecycleTest {
     }
 
     private void assertOthersAreDeployed(int version) throws IOException {
-        node.deploy("bystander", jar("bystander", version, Other.class));
+        node.deploy("bystander", jar("bystander", version, PluginKind.OTHER));
         node.awaitStored("bystander", version);
     }
 
@@ -230,8 +226,8 @@ class LifecycleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(classes = {Security.class, Storage.class, Other.class})
-    void aBlockedActivatorWithoutTheHeaderRefusesClientsOnlyForSecurity(Class<?> kind) throws Exception {
+    @EnumSource(names = {"SECURITY", "STORAGE", "OTHER"})
+    void aBlockedActivatorWithoutTheHeaderRefusesClientsOnlyForSecurity(PluginKind kind) throws Exception {
         node.deploy(NAME, jar(NAME, 1, kind));
         restartNode();
         Script script = node.script(NAME, 1, Point.START, Behavior.HANGING);
@@ -239,7 +235,7 @@ class LifecycleTest {
         play(script);
 
         node.await(boot);
-        assertThat(node.late.refusal().isPresent()).isEqualTo(kind == Security.class);
+        assertThat(node.late.refusal().isPresent()).isEqualTo(kind == PluginKind.SECURITY);
         node.undeploy(NAME);
         node.until("clients are admitted", () -> node.late.refusal().isEmpty());
     }
@@ -249,7 +245,7 @@ class LifecycleTest {
     void aLibraryIsUpdatedAlthoughOneOfItsUsersDoesNotStop(Behavior behavior) throws Exception {
         node.deploy("library", jar("library", 1, null, "Export-Package: lib;version=1"));
         for (String name : List.of("user", NAME)) {
-            node.deploy(name, jar(name, 1, Other.class, "Import-Package: lib"));
+            node.deploy(name, jar(name, 1, PluginKind.OTHER, "Import-Package: lib"));
             node.awaitStored(name, 1);
         }
         Script script = node.script(NAME, 1, Point.STOP, behavior);
@@ -280,10 +276,10 @@ class LifecycleTest {
 
     @Test
     void aStoragePluginIsNeitherInterruptedNorReplacedWhileItStops() throws Exception {
-        node.deploy(NAME, jar(NAME, 1, Storage.class));
+        node.deploy(NAME, jar(NAME, 1, PluginKind.STORAGE));
         node.awaitStored(NAME, 1);
         Script script = node.script(NAME, 1, Point.STOP, Behavior.HANGING);
-        node.deploy(NAME, jar(NAME, 2, Storage.class));
+        node.deploy(NAME, jar(NAME, 2, PluginKind.STORAGE));
         play(script);
 
         node.awaitAlarm(STOP_TIMED_OUT);

@@ -2,7 +2,6 @@ package org.rmqtt.runtime.plugin;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -113,8 +112,8 @@ final class TestNode {
         late = new LatePlugins(plugins);
     }
 
-    /** A plug-in whose kind follows from a class; without one, a library. Headers have the form {@code Name: value}. */
-    static byte[] jar(String name, int version, Class<?> kind, String... headers) throws IOException {
+    /** A plug-in; without a kind, a library. Headers have the form {@code Name: value}. */
+    static byte[] jar(String name, int version, PluginKind kind, String... headers) throws IOException {
         List<String> lines = new ArrayList<>(List.of(
                 "Manifest-Version: 1.0",
                 "Bundle-ManifestVersion: 2",
@@ -127,11 +126,7 @@ final class TestNode {
             if (kind != null) {
                 lines.add("RMQTT-Plugin: " + name);
                 lines.add("Bundle-Activator: " + ScriptedPlugin.class.getName());
-                String entry = kind.getName().replace('.', '/') + ".class";
-                out.putNextEntry(new JarEntry(entry));
-                try (InputStream in = kind.getResourceAsStream("/" + entry)) {
-                    in.transferTo(out);
-                }
+                lines.add(PluginKind.HEADER + ": " + kind);
             }
             out.putNextEntry(new JarEntry(JarFile.MANIFEST_NAME));
             out.write((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));

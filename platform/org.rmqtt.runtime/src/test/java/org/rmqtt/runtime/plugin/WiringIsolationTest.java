@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
-import org.rmqtt.runtime.plugin.BootWaitTest.Other;
 import org.rmqtt.runtime.plugin.PluginStatus.State;
 
 /** Deployed libraries cannot refresh the shipped bundles. */
@@ -38,7 +37,7 @@ class WiringIsolationTest {
     }
 
     private Bundle runTransport(String header) throws Exception {
-        Bundle transport = node.ship("transport", jar("transport", 1, Other.class, header));
+        Bundle transport = node.ship("transport", jar("transport", 1, PluginKind.OTHER, header));
         node.plugins.start("transport");
         return transport;
     }
