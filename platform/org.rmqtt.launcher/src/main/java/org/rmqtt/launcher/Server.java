@@ -3,10 +3,12 @@ package org.rmqtt.launcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.felix.framework.FrameworkFactory;
 import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
@@ -143,6 +145,19 @@ final class Server implements AutoCloseable {
         return Boolean.getBoolean(RESTART) && !isExiting && ExitCode.get() == 0;
     }
 
+    private List<String> stoppingBundles() {
+        try {
+            return Stream.ofNullable(framework.getBundleContext())
+                    .flatMap(context -> Stream.of(context.getBundles()))
+                    .filter(bundle -> bundle.getState() == Bundle.STOPPING && !bundle.equals(framework))
+                    .map(Bundle::getSymbolicName)
+                    .toList();
+        } catch (IllegalStateException e) {
+            // the framework has just stopped
+            return List.of();
+        }
+    }
+
     /** The shutdown hook: all components are deactivated, then the process ends with 0 although a signal caused it. */
     void stopAndHalt() {
         isExiting = true;
@@ -162,7 +177,10 @@ final class Server implements AutoCloseable {
             }
             framework.stop();
             if (framework.waitForStop(STOP_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
-                LOG.error("Shutdown timeout: the broker did not stop within {} ms", STOP_MILLIS);
+                LOG.error(
+                        "Shutdown timeout: the broker did not stop within {} ms; bundles that are still stopping: {}",
+                        STOP_MILLIS,
+                        stoppingBundles());
                 ExitCode.set(1);
                 if (Boolean.getBoolean(RESTART)) {
                     Runtime.getRuntime().halt(ExitCode.get());

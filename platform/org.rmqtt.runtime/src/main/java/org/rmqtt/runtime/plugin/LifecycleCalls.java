@@ -32,8 +32,11 @@ import org.slf4j.LoggerFactory;
 public final class LifecycleCalls implements EventHook, BundleListener, AlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(LifecycleCalls.class);
 
-    /** Half of the launcher's limit for the whole shutdown. */
-    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
+    /** The system property from which the launcher reads the exit code. */
+    static final String EXIT_CODE = "rmqtt.exit.code";
+
+    /** The system property that is set while the framework stops only to start again. */
+    private static final String RESTART = "rmqtt.restart";
 
     private static final Duration REPORTED_FOR = Duration.ofMinutes(10);
 
@@ -215,9 +218,12 @@ public final class LifecycleCalls implements EventHook, BundleListener, AlarmSou
             if (call == null) {
                 continue;
             }
-            boolean isLate = call.isOverdue() || (isShuttingDown && call.age().compareTo(SHUTDOWN_TIMEOUT) >= 0);
-            if (call.kind == Kind.DEACTIVATION && isLate) {
+            if (call.kind == Kind.DEACTIVATION && call.isOverdue()) {
                 report(call);
+                if (isShuttingDown && !Boolean.getBoolean(RESTART)) {
+                    // the plug-in may lose data, and an alarm would not outlast the process
+                    System.getProperties().putIfAbsent(EXIT_CODE, "1");
+                }
                 if (!holdsData(call.bundle)) {
                     call.cancel();
                 }
@@ -245,7 +251,9 @@ public final class LifecycleCalls implements EventHook, BundleListener, AlarmSou
     public List<Condition> conditions() {
         return hangs.entrySet().stream()
                 .map(each -> new Condition(
-                        AlarmKind.PLUGIN, each.getKey() + "-stop", each.getValue().text()))
+                        AlarmKind.PLUGIN,
+                        each.getKey() + "-stop",
+                        each.getValue().text()))
                 .toList();
     }
 

@@ -53,6 +53,7 @@ class LifecycleTest {
     @AfterEach
     void stop() throws Exception {
         node.close();
+        System.clearProperty(LifecycleCalls.EXIT_CODE);
     }
 
     static Stream<Arguments> stops() {
@@ -313,8 +314,31 @@ class LifecycleTest {
         }
         node.await(TestNode.inBackground(node::stopDeployer));
 
-        node.shutDown();
-        assertThat(script.reached()).isDone();
+        Future<?> shutdown = node.beginShutdown();
+        node.await(script.reached());
+        if (point == Point.STOP) {
+            node.elapse(TestNode.DEADLINE);
+        }
+        node.await(shutdown);
+        assertThat(System.getProperty(LifecycleCalls.EXIT_CODE)).isEqualTo(point == Point.STOP ? "1" : null);
+    }
+
+    @Test
+    void aShutdownLeavesAPluginItsWholeDeadline() throws Exception {
+        Script script = node.script(NAME, 1, Point.STOP, Behavior.SLOW);
+        runFirstVersion(Source.DEPLOYED);
+        node.await(TestNode.inBackground(node::stopDeployer));
+        Future<?> shutdown = node.beginShutdown();
+        node.await(script.reached());
+
+        node.elapse(TestNode.DEADLINE.minusHours(1));
+        node.lifecycle.calls().enforceDeadlines();
+
+        assertThat(node.lifecycle.calls().conditions()).isEmpty();
+        assertThat(shutdown).isNotDone();
+        script.released().complete(null);
+        node.await(shutdown);
+        assertThat(System.getProperty(LifecycleCalls.EXIT_CODE)).isNull();
     }
 
     @ParameterizedTest

@@ -234,9 +234,9 @@ final class TestNode {
     }
 
     /** Shuts the framework down, without releasing the script. */
-    void shutDown() throws Exception {
+    Future<?> beginShutdown() throws BundleException {
         framework.stop();
-        await(inBackground(() -> framework.waitForStop(0)));
+        return inBackground(() -> framework.waitForStop(0));
     }
 
     void stopDeployer() throws InterruptedException {
@@ -248,7 +248,7 @@ final class TestNode {
         if (framework.getState() == Bundle.ACTIVE) {
             deployer.stop();
             until("the stuck bundles are gone", () -> context.getServiceReference(CollisionHook.class) == null);
-            shutDown();
+            await(beginShutdown());
         }
         lifecycle.close();
     }
