@@ -13,6 +13,8 @@ record ChecklistItem(String title, Status status, List<String> findings) {
     enum Status {
         OK,
         OPEN,
+        /** Only a check that is new in this release has findings. That does not change the exit code. */
+        WARNING,
         /** The configuration does not show whether it is done. */
         MANUAL,
         /** It concerns a cluster, and the node is in none. */
@@ -30,6 +32,16 @@ record ChecklistItem(String title, Status status, List<String> findings) {
     /** An item of which the configuration shows only a part. */
     static ChecklistItem partlyChecked(String title, List<String> findings) {
         return findings.isEmpty() ? manual(title) : checked(title, findings);
+    }
+
+    /** Adds the findings of a check that is new in this release. A configuration that passed before an upgrade thus still passes. */
+    ChecklistItem withWarnings(List<String> warnings) {
+        return warnings.isEmpty()
+                ? this
+                : new ChecklistItem(
+                        title,
+                        status == Status.OPEN ? Status.OPEN : Status.WARNING,
+                        Stream.concat(findings.stream(), warnings.stream()).toList());
     }
 
     ChecklistItem skipped() {

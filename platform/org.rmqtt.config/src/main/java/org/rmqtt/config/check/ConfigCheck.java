@@ -145,6 +145,9 @@ public final class ConfigCheck {
         items.stream().flatMap(ChecklistItem::lines).forEach(this::line);
         long open = count(items, ChecklistItem.Status.OPEN);
         line("open: " + open + ", to check manually: " + count(items, ChecklistItem.Status.MANUAL));
+        if (count(items, ChecklistItem.Status.WARNING) > 0) {
+            line("items marked \"warning\" come from new checks, and will be open in the next release");
+        }
         return open > 0 ? 1 : 0;
     }
 

@@ -105,7 +105,11 @@ final class ProductionChecklist {
                 each -> isReachable(each) && !each.limits("max_connections_per_address"),
                 ".max_connections_per_address is unlimited"));
         return List.of(
-                checked("Review the limits that drop acknowledged messages", unreviewedLimits()),
+                checked("Review the limits that drop acknowledged messages", unreviewedLimits())
+                        .withWarnings(
+                                listeners(
+                                        each -> !each.has("session_expiry_interval"),
+                                        ".session_expiry_interval is not set: an MQTT 3 client that is offline for 2 hours loses its session and its messages")),
                 manual("Size the heap"),
                 manual("Allow one file descriptor per connection"),
                 checked("Set rate limits and a connection limit per address", rates));
@@ -122,11 +126,11 @@ final class ProductionChecklist {
                 + " s on this machine (CPUs: " + processors + ")";
         return seconds <= MAX_LOGIN_SECONDS
                 ? new ChecklistItem(title, ChecklistItem.Status.OK, List.of(estimate))
-                : checked(
-                        title,
-                        List.of(
-                                estimate,
-                                "give devices generated secrets: rmqttd passwd FILE --generate --replace --names LIST"));
+                : manual(title)
+                        .withWarnings(
+                                List.of(
+                                        estimate,
+                                        "give devices generated secrets: rmqttd passwd FILE --generate --replace --names LIST"));
     }
 
     private List<ChecklistItem> data() {
@@ -247,10 +251,6 @@ final class ProductionChecklist {
                 each -> !each.has("max_mqueue_len"),
                 ".max_mqueue_len is not set: 1,000 messages per client are queued"));
         findings.addAll(listeners(each -> !each.has("message_expiry_interval"), ".message_expiry_interval" + expiry));
-        findings.addAll(
-                listeners(
-                        each -> !each.has("session_expiry_interval"),
-                        ".session_expiry_interval is not set: an MQTT 3 client that is offline for 2 hours loses its session and its messages"));
         findings.addAll(unsetInApi("message_expiry_interval", expiry));
         startedWith("bridges.0.expiry_interval").forEach(plugin -> {
             Configured bridges = Configured.plugin(loaded, plugin);

@@ -17,7 +17,8 @@ final class RefusedCertificates {
     private RefusedCertificates() {}
 
     /**
-     * An explicit {@code allow_certificates = false} says that the refusal is intended.
+     * An explicit {@code allow_certificates = false} says that the refusal is intended. The findings are notes, because this check is new in
+     * this release, and a warning would change the exit code.
      *
      * @param properties by PID
      * @param declares whether a plug-in has a key
@@ -40,7 +41,7 @@ final class RefusedCertificates {
                 .map(each -> each.getKey().substring(LISTENER.length()))
                 .filter(listener -> !hasTable(settings, listener))
                 .map(listener -> new Problem(
-                        Problem.Severity.WARNING,
+                        Problem.Severity.INFO,
                         "listener " + listener + " takes user names from client certificates, but " + plugin
                                 + " refuses clients without a password. Set " + KEY + " = true in " + plugin
                                 + ".toml, or false to require both"))

@@ -160,6 +160,18 @@ class ProductionChecklistTest {
     }
 
     @Test
+    void aNewCheckWarnsWithoutOpeningOrHidingAnItem() {
+        files.compute(MAIN, (name, text) -> text.replace("session_expiry_interval = '2h'", ""));
+        assertThat(items())
+                .map(ChecklistItem::status)
+                .contains(ChecklistItem.Status.WARNING)
+                .doesNotContain(ChecklistItem.Status.OPEN);
+
+        files.compute(MAIN, (name, text) -> text.replace("max_mqueue_len = 20", ""));
+        assertThat(items()).map(ChecklistItem::status).contains(ChecklistItem.Status.OPEN);
+    }
+
+    @Test
     void namesDirectoriesThatOtherUsersCanAccess() throws IOException {
         withMode(data, "rwx------");
         assertThat(findings()).isEmpty();
@@ -211,7 +223,7 @@ class ProductionChecklistTest {
     @CsvSource({
         "0, 2, OK, less than 1 s",
         "120, 2, OK, about 60 s",
-        "122, 2, OPEN, about 61 s",
+        "122, 2, WARNING, about 61 s",
         "700, 16, OK, about 43 s"
     })
     void namesTheRemedyIfTheLoginsTakeMoreThanAMinute(
@@ -220,6 +232,6 @@ class ProductionChecklistTest {
         assertThat(item.status()).isEqualTo(status);
         assertThat(item.findings().get(0)).contains(estimate);
         assertThat(item.lines().anyMatch(line -> line.contains("--generate")))
-                .isEqualTo(status == ChecklistItem.Status.OPEN);
+                .isEqualTo(status == ChecklistItem.Status.WARNING);
     }
 }

@@ -23,8 +23,9 @@ class RefusedCertificatesTest {
     }
 
     @Test
-    void warnsOfAListenerWhoseDevicesWouldNeedPasswords() {
+    void notesAListenerWhoseDevicesWouldNeedPasswords() {
         assertThat(find(Map.of(), "rmqtt-acl", "rmqtt-auth-file"))
+                .allMatch(problem -> problem.severity() == Problem.Severity.INFO)
                 .map(Problem::text)
                 .singleElement()
                 .asString()
