@@ -2,6 +2,7 @@ package org.rmqtt.cluster.raft.component;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -752,6 +753,17 @@ public final class ClusterNode implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** The ports of all listed nodes. Raft ports count once this node runs its server, because they are closed until a cluster forms. Any thread. */
+    List<PortProbe.Port> ports() {
+        RaftSettings now = settings;
+        List<PortProbe.Port> ports = new ArrayList<>();
+        now.network().peers().addresses().forEach((node, at) -> ports.add(new PortProbe.Port(node, "node", at)));
+        if (state instanceof Running) {
+            now.membership().peers().addresses().forEach((node, at) -> ports.add(new PortProbe.Port(node, "Raft", at)));
+        }
+        return ports;
     }
 
     /** Copies a snapshot of now to a file. Any thread. */

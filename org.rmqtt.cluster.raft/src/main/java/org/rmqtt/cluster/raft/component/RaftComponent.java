@@ -25,6 +25,7 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.cluster.raft.settings.RaftConfig;
@@ -64,6 +65,8 @@ public final class RaftComponent implements Services {
 
     private volatile ClusterNode node;
     private volatile ServiceRegistration<Backup> backup;
+    private volatile PortProbe probe;
+    private volatile ServiceRegistration<AlarmSource> alarms;
     private volatile ServiceRegistration<ClusterTerms> terms;
     private volatile String wrong = "";
 
@@ -109,6 +112,8 @@ public final class RaftComponent implements Services {
         node = new ClusterNode(settings, data, networks, machine, this, this::exit);
         backup = context.registerService(
                 Backup.class, (Backup) folder -> node.backUp(folder.resolve("cluster.snapshot")), null);
+        probe = PortProbe.start(nodeId, node::ports);
+        alarms = context.registerService(AlarmSource.class, probe, null);
         node.ready().whenComplete((done, failure) -> {
             if (failure == null) {
                 ready.complete(null);
@@ -183,6 +188,8 @@ public final class RaftComponent implements Services {
         readiness.unregister();
         if (node != null) {
             backup.unregister();
+            alarms.unregister();
+            probe.close();
             boolean processEnds = context.getBundle(0).getState() == Bundle.STOPPING;
             node.close(processEnds);
             if (processEnds) {

@@ -138,7 +138,7 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /** The address for {@code host:port}. */
-    static InetSocketAddress resolve(String address) throws UnknownHostException {
+    public static InetSocketAddress resolve(String address) throws UnknownHostException {
         int colon = address.lastIndexOf(':');
         return new InetSocketAddress(
                 InetAddress.getByName(address.substring(0, colon).replaceAll("[\\[\\]]", "")),

@@ -52,12 +52,18 @@ public final class PeerWatch {
                 })
                 // an older release knows only this question
                 .exceptionallyCompose(failure -> queries.ask(node, "broker").thenApply(answer -> Optional.empty()))
-                .exceptionally(failure ->
-                        Optional.of(new Finding(AlarmKind.NODE, String.valueOf(node), "node " + node + " is not responding")))
+                .exceptionally(failure -> Optional.of(unresponsive(node)))
                 .thenAccept(finding -> {
                     found.compute(node, (same, before) -> finding.orElse(null));
                     asked.remove(node);
                 });
+    }
+
+    private Finding unresponsive(long node) {
+        String route = queries.address(node)
+                .map(address -> ": requests from node " + queries.self() + " to its node port " + address + " fail")
+                .orElse("");
+        return new Finding(AlarmKind.NODE, String.valueOf(node), "node " + node + " is not responding" + route);
     }
 
     /** The other clock was read at some time between question and answer, so a slow answer is no difference. */
