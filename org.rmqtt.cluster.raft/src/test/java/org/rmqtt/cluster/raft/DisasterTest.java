@@ -55,7 +55,9 @@ class DisasterTest {
             cluster.stop(3);
             Member left = cluster.get(1);
             until("there is no leader", () -> left.node.status().leaderId() == 0);
-            assertThat(ask(left, "recover", "")).first().isEqualTo("done");
+            List<String> answer = ask(left, "recover", "");
+            assertThat(answer).first().isEqualTo("done");
+            assertThat(answer.get(1)).contains("rmqttd shell giveup");
             left.commit("after");
             assertThat(left.node.status().clusterId()).isNotEqualTo(before);
             cluster.stop(1);

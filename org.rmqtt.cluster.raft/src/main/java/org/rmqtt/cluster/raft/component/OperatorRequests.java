@@ -223,7 +223,9 @@ final class OperatorRequests {
 
     private static String recovered(Identity sole, String data) {
         return "node " + sole.nodeId() + " is now the only member of cluster " + sole.cluster() + ", with " + data
-                + "; empty storage.dir on the other nodes before you start them, so that they rejoin";
+                + "; empty storage.dir on the other nodes before you start them, so that they rejoin. Publishers to sessions that"
+                + " were stored only on other nodes stay blocked until one of those returns. If their data is lost, run"
+                + " `rmqttd shell giveup NODE...` with their ids";
     }
 
     private Optional<String> restore(Path backup) throws IOException {
