@@ -25,9 +25,10 @@ record DropTally(long count, @Nullable String lastTopic, long lastMillis) {
         }
     }
 
+    /** A sum with an unknown number is unknown. */
     DropTally plus(DropTally later) {
         return new DropTally(
-                count + later.count,
+                count == 0 || later.count == 0 ? 0 : count + later.count,
                 later.lastTopic == null ? lastTopic : later.lastTopic,
                 Math.max(lastMillis, later.lastMillis));
     }

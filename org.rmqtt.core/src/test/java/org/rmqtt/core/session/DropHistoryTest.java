@@ -24,6 +24,16 @@ class DropHistoryTest {
     }
 
     @Test
+    void aCountedDropDoesNotHideThatTheNumberOfOthersIsUnknown() {
+        history.addUncounted("pump", DropCause.STORAGE_FAILURE, 1);
+        history.add("pump", DropCause.STORAGE_FAILURE, new DropTally(1, "t", 2));
+        history.add("pump", DropCause.QUEUE_FULL, new DropTally(3, "t", 3));
+        assertThat(history.view("pump", Map.of()).orElseThrow().causes())
+                .extracting(DropView.Cause::count)
+                .containsExactly(3L, 0L);
+    }
+
+    @Test
     void theSessionsOfAClientAddUp() {
         history.add("pump", DropCause.QUEUE_FULL, new DropTally(1, "a", 1));
         history.add("pump", DropCause.QUEUE_FULL, new DropTally(2, "b", 2));

@@ -239,7 +239,11 @@ public final class Commands {
         if (nodes.length == 0) {
             throw new UsageException("giveup requires at least one node ID");
         }
-        return await(runtime.giveUp(Arrays.stream(nodes).boxed().toList())) + " sessions deleted";
+        int sessions = await(runtime.giveUp(Arrays.stream(nodes).boxed().toList()));
+        return sessions + " sessions deleted"
+                + (sessions == 0
+                        ? ""
+                        : "; the number of their queued messages is unknown, and messages.dropped does not include them");
     }
 
     /** Publishes a message. */

@@ -39,13 +39,15 @@ public final class SessionLosses {
                 "Session {} may have lost messages: no intact replica is left, and it continues with the records of node {}",
                 clientId,
                 node);
-        count(clientId, Counter.SESSION_SALVAGED);
+        drops.addUncounted(clientId, DropCause.STORAGE_FAILURE, env.currentTimeMillis());
+        count(Counter.SESSION_SALVAGED);
     }
 
     /** A part of a session's backlog was only on nodes whose storage is gone. */
     void backlogLost(String clientId, int messages) {
         LOG.error("Session {} has lost {} queued messages: no node has their records any more", clientId, messages);
-        count(clientId, Counter.SESSION_SALVAGED);
+        // the drop record gets these messages when their queue reaches them
+        count(Counter.SESSION_SALVAGED);
     }
 
     /** Ends a session of which no node has records, so that its client gets Session Present 0. A newer claim makes this fail. */
@@ -53,15 +55,14 @@ public final class SessionLosses {
         log.submit(new Command.Terminated(own, clientId, epoch, env.currentTimeMillis()), reply -> {
             if (reply instanceof CommandReply.Accepted) {
                 LOG.error("Session {} is lost: the storage of all its replicas is gone", clientId);
-                count(clientId, Counter.SESSION_LOST);
+                drops.addUncounted(clientId, DropCause.STORAGE_FAILURE, env.currentTimeMillis());
+                count(Counter.SESSION_LOST);
             }
             done.run();
         });
     }
 
-    private synchronized void count(String clientId, Counter counter) {
-        // the messages of a lost backlog are counted when their queue reaches them
-        drops.addUncounted(clientId, DropCause.STORAGE_FAILURE, env.currentTimeMillis());
+    private synchronized void count(Counter counter) {
         counters.add(counter);
         recent = recent() + 1;
         lastNanos = env.nanoTime();
