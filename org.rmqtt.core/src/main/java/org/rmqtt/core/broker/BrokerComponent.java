@@ -95,15 +95,17 @@ public final class BrokerComponent {
         /** When a disk counts as slow. */
         @AttributeDefinition(
                 name = "Slow disk latency",
-                description = "A disk is slow while its last write, or an outstanding operation, has taken longer.")
+                description = "A disk is slow while its last write, or an outstanding operation, has taken longer. A"
+                        + " large write may take one more second for each 128 KB.")
         @Takes(value = Takes.Form.DURATION, from = "10ms", to = "1h")
         String disk__slow__latency() default "1s";
 
         /** When a slow disk counts as failed. */
         @AttributeDefinition(
                 name = "Disk timeout",
-                description = "A disk that stays slow or stalled for this long has failed: it raises an alarm, and its"
-                        + " node withdraws from a Raft cluster that can do without it. 0 turns this off.")
+                description = "A disk has failed when it has been slow or stalled for this long in total, within a"
+                        + " window three times as long. It raises an alarm, and its node withdraws from a Raft cluster"
+                        + " that can do without it. 0 turns this off.")
         @Takes(value = Takes.Form.DURATION, from = "0s", to = "1h")
         String disk__timeout() default "10s";
 

@@ -1,17 +1,23 @@
 package org.rmqtt.core.cluster;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.TimedStore;
 
 /**
- * Judges the disk of one store. It has failed when it has been slow for the timeout, and has recovered when it has been fast for as long.
- * Counting samples ignores a pause of the whole process. One thread samples; any thread may read.
+ * Judges the disk of one store. It has failed when its slow time within a window adds up to the timeout. It has recovered when it has been
+ * fast for the timeout without a break. Counting samples ignores a pause of the whole process. One thread samples; any thread may read.
  */
 final class DiskWatch {
     static final long SAMPLE_MILLIS = 500;
 
-    /** For how long the samples have contradicted {@link #failure}. */
-    private long contraryMillis;
+    private static final int WINDOW_TIMEOUTS = 3;
+
+    /** The times of the slow samples within the window, oldest first. */
+    private final Deque<Long> slowSamples = new ArrayDeque<>();
+
+    private long sampledMillis;
 
     private volatile long latencyMillis;
     private volatile long slowMillis;
@@ -32,12 +38,7 @@ final class DiskWatch {
     void sample(@Nullable TimedStore store, Limits limits, boolean isCompared) {
         latencyMillis = store == null ? 0 : store.latencyMillis();
         boolean isSlow = limits.timeoutMillis() > 0 && latencyMillis > limits.slowMillis();
-        boolean hasFailed = failure != null;
-        contraryMillis = isSlow == hasFailed ? 0 : contraryMillis + SAMPLE_MILLIS;
-        if (contraryMillis >= limits.timeoutMillis()) {
-            contraryMillis = 0;
-            hasFailed = isSlow;
-        }
+        boolean hasFailed = judge(isSlow, limits.timeoutMillis());
         if (isSlow || !hasFailed) {
             slowMillis = isSlow ? latencyMillis : 0;
             failure = hasFailed && store != null
@@ -47,6 +48,24 @@ final class DiskWatch {
         if (store != null && (slowMillis > 0 || isCompared)) {
             store.probe();
         }
+    }
+
+    /** Adds a sample to the window, and returns whether the disk has failed. */
+    private boolean judge(boolean isSlow, long timeoutMillis) {
+        sampledMillis += SAMPLE_MILLIS;
+        while (!slowSamples.isEmpty() && sampledMillis - slowSamples.getFirst() >= WINDOW_TIMEOUTS * timeoutMillis) {
+            slowSamples.removeFirst();
+        }
+        if (isSlow) {
+            slowSamples.addLast(sampledMillis);
+        }
+        if (failure == null) {
+            return isSlow && slowSamples.size() * SAMPLE_MILLIS >= timeoutMillis;
+        }
+        if (!slowSamples.isEmpty() && sampledMillis - slowSamples.getLast() >= timeoutMillis) {
+            slowSamples.clear();
+        }
+        return !slowSamples.isEmpty();
     }
 
     long latencyMillis() {
