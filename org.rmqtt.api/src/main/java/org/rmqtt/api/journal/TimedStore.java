@@ -11,7 +11,10 @@ public interface TimedStore {
     /** Its directory, for operators. */
     String location();
 
-    /** The age of the oldest outstanding I/O, or the duration of the last write if that is longer. */
+    /**
+     * The age of the oldest outstanding I/O, or the duration of the last write if that is longer. It measures a lack of progress, so
+     * a large write counts only with the time that its size does not explain.
+     */
     long latencyMillis();
 
     /** Asks an idle store for a small synced write, so that {@link #latencyMillis} is up to date. */

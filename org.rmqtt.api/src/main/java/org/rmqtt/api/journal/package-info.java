@@ -2,7 +2,7 @@
  * Where the broker keeps what must outlive its process: sessions with their messages, retained and delayed messages, wills.
  */
 @Export
-@Version("1.4.0")
+@Version("1.5.0")
 package org.rmqtt.api.journal;
 
 import org.osgi.annotation.bundle.Export;

@@ -49,7 +49,7 @@ public final class SnapshotFile {
     private static void writeContent(Disk disk, Path file, Path temporary, Compression compression, Source image)
             throws IOException {
         MessageDigest digest = MD5FileUtil.newMD5();
-        try (OutputStream bytes = disk.write(temporary)) {
+        try (OutputStream bytes = new PacedOutputStream(disk, temporary)) {
             OutputStream out = new BufferedOutputStream(new Digesting(bytes, digest), 1 << 16);
             DataOutputStream header = new DataOutputStream(out);
             header.writeInt(MAGIC);

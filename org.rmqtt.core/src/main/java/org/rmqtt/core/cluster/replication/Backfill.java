@@ -331,7 +331,9 @@ final class Backfill {
 
     private void syncOwn() {
         long below = firstAbsent();
+        scheduler.onSyncStarted();
         log.whenSynced(() -> {
+            scheduler.onSynced();
             presentBelow = Math.max(presentBelow, below);
             replicas.backfillAdvanced();
         });

@@ -11,7 +11,10 @@ import org.rmqtt.core.cluster.flow.TransferRate;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.wire.BackfillProto;
 
-/** Gives the backfills of one loop their turns: a few transfers at a time, at a bounded rate. Confined to the loop. */
+/**
+ * Gives the backfills of one loop their turns: a few transfers at a time, at a bounded rate. A transfer counts until the receiver has
+ * synced it, so the receiver's disk sets the pace. Confined to the loop.
+ */
 public final class BackfillScheduler {
     private static final int MAX_IN_FLIGHT = 4;
     private static final long CHECK_MILLIS = 500;
@@ -24,6 +27,9 @@ public final class BackfillScheduler {
     private final Set<Backfill> urgent = new LinkedHashSet<>();
     private final Set<Backfill> background = new LinkedHashSet<>();
     private final Map<Long, Backfill> inFlight = new HashMap<>();
+    /** The fetched batches that this node has not synced yet. A follower replies only after its own fsync. */
+    private int unsynced;
+
     private long lastId;
     private long pausedUntilNanos;
     private boolean isPacing;
@@ -70,6 +76,9 @@ public final class BackfillScheduler {
     }
 
     private boolean isPaced() {
+        if (inFlight.size() + unsynced >= MAX_IN_FLIGHT) {
+            return true;
+        }
         long delay = pausedUntilNanos - env.nanoTime();
         if (delay > 0 && !isPacing) {
             isPacing = true;
@@ -107,6 +116,16 @@ public final class BackfillScheduler {
     /** Bytes have been moved for which no client waits. */
     void moved(long bytes) {
         pausedUntilNanos = rate.reserve(bytes);
+    }
+
+    /** This node has begun to sync fetched entries. */
+    void onSyncStarted() {
+        unsynced++;
+    }
+
+    void onSynced() {
+        unsynced--;
+        loop.execute(this::start);
     }
 
     /** Another node has replied to a request for an inbox. */

@@ -226,9 +226,10 @@ public final class SimDisk {
     }
 
     /** Blocks for an fsync; returns when it is done, or -1 if it is instant. */
-    private long sync() {
+    private long sync(long bytes) {
         fsyncs++;
         long nanos = 1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
+        nanos += volume.transferMillis(bytes) * Scheduler.MILLIS;
         long done = scheduler.block(nanos + volume.delayMillis(threadNanos() / Scheduler.MILLIS) * Scheduler.MILLIS);
         syncingUntil = Math.max(syncingUntil, done);
         slowUntil = slowMillis == 0 && volume.isHealthy() ? slowUntil : syncingUntil;
@@ -470,7 +471,10 @@ public final class SimDisk {
         @Override
         public void force() throws IOException {
             beforeCall.run();
-            long done = sync();
+            long done = sync(unsynced.stream()
+                    .filter(change -> change.durableAt == Long.MAX_VALUE && change.bytes != null)
+                    .mapToLong(change -> change.bytes.length)
+                    .sum());
             if (syncFails()) {
                 unsynced.removeIf(change ->
                         change.durableAt == Long.MAX_VALUE && (isStrict || change.bytes != null) && dice.oneIn(2));
@@ -558,7 +562,7 @@ public final class SimDisk {
         public void force() throws IOException {
             beforeCall.run();
             dieIfDue();
-            long done = sync();
+            long done = sync(0);
             if (syncFails()) {
                 throw new IOException("Input/output error");
             }

@@ -8,6 +8,7 @@ public final class SimVolume {
     private long hungSince;
     private long hungUntil;
     private long syncMillis;
+    private long bytesPerSecond;
 
     SimVolume(Scheduler scheduler) {
         this.scheduler = scheduler;
@@ -22,6 +23,16 @@ public final class SimVolume {
     /** Each sync takes so long; 0 ends that. */
     public void setSyncMillis(long millis) {
         syncMillis = millis;
+    }
+
+    /** Limits the throughput of the fsyncs of each file; 0 ends that. */
+    public void setBytesPerSecond(long bytes) {
+        bytesPerSecond = bytes;
+    }
+
+    /** How much longer a sync of so many bytes takes. */
+    long transferMillis(long bytes) {
+        return bytesPerSecond == 0 ? 0 : 1000 * bytes / bytesPerSecond;
     }
 
     private boolean isHung() {

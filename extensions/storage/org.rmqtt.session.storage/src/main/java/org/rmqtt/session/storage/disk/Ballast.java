@@ -45,6 +45,9 @@ final class Ballast {
             SplittableRandom random = new SplittableRandom(size);
             byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, next)];
             for (long position = size; position < next; position += chunk.length) {
+                if (position > size && (position - size) % StoredFile.MAX_UNSYNCED_BYTES == 0) {
+                    file.force();
+                }
                 random.nextBytes(chunk);
                 file.write(ByteBuffer.wrap(chunk, 0, (int) Math.min(chunk.length, next - position)), position);
             }

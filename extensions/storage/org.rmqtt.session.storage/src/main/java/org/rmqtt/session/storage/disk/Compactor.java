@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.stream.Stream;
+import org.rmqtt.api.journal.IoTimer;
 import org.roaringbitmap.IntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -195,7 +196,7 @@ final class Compactor {
 
     private void copy(List<Segment> some, Segment copy) throws IOException {
         RecordReader reader = new RecordReader(READ_BYTES);
-        EntryWriter writer = new EntryWriter();
+        EntryWriter writer = new EntryWriter(new IoTimer(System::nanoTime));
         writer.begin(copy.file, copy.header, copy.length);
         long last = copy.header.first() - 1;
         long written = 0;

@@ -169,7 +169,7 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
         folder = opener.open();
         location = folder.where("");
         isRecovering = true;
-        store = new SegmentStore(folder, counts);
+        store = new SegmentStore(folder, counts, writeTimer);
         try {
             ballast = new Ballast(folder);
             totalBytes = folder.total();

@@ -2,6 +2,7 @@ package org.rmqtt.session.storage.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.rmqtt.api.journal.IoTimer;
 
 /** Writes entries to a segment file, one behind the other. Amid many of them it lets other threads of its processor go first. */
 final class EntryWriter {
@@ -20,6 +21,7 @@ final class EntryWriter {
     private final EntrySums sums = new EntrySums();
     private final EntrySums.Chain chain = new EntrySums.Chain();
     private final Entries entries = new Entries();
+    private final IoTimer timer;
     private StoredFile file;
     private Header header;
     private long start;
@@ -29,6 +31,13 @@ final class EntryWriter {
 
     /** How long other threads have had the processor since {@link #begin}. */
     private long givenNanos;
+
+    private int unsyncedBytes;
+
+    /** The timer restarts with each fsync within a large write. */
+    EntryWriter(IoTimer timer) {
+        this.timer = timer;
+    }
 
     /** Begins entries that belong together. */
     void begin(StoredFile target, Header itsHeader, long position) {
@@ -82,8 +91,7 @@ final class EntryWriter {
             buffer.put(body, 0, length);
         } else {
             flush();
-            file.write(ByteBuffer.wrap(body, 0, length), flushed);
-            flushed += length;
+            write(ByteBuffer.wrap(body, 0, length));
         }
     }
 
@@ -94,10 +102,30 @@ final class EntryWriter {
     }
 
     private void flush() throws IOException {
-        int length = buffer.position();
-        file.write(buffer.flip(), flushed);
-        flushed += length;
+        write(buffer.flip());
         buffer.clear();
+    }
+
+    private void write(ByteBuffer bytes) throws IOException {
+        int end = bytes.limit();
+        for (int from = 0; from < end; ) {
+            if (unsyncedBytes == StoredFile.MAX_UNSYNCED_BYTES) {
+                force();
+                timer.start();
+            }
+            int length = Math.min(end - from, StoredFile.MAX_UNSYNCED_BYTES - unsyncedBytes);
+            file.write(bytes.limit(from + length).position(from), flushed);
+            from += length;
+            flushed += length;
+            unsyncedBytes += length;
+        }
+    }
+
+    /** Syncs the file. */
+    void force() throws IOException {
+        timer.syncs(unsyncedBytes);
+        unsyncedBytes = 0;
+        file.force();
     }
 
     /** What was written since {@link #begin}. */

@@ -34,11 +34,14 @@ public interface Folder extends Closeable {
 
     /** Copies the first bytes of a file; they are on stable storage when this returns. */
     static void copy(StoredFile file, long length, String name, Folder target) throws IOException {
-        ByteBuffer part = ByteBuffer.allocate(1 << 20);
+        ByteBuffer part = ByteBuffer.allocate(StoredFile.MAX_UNSYNCED_BYTES);
         try (StoredFile copy = target.create(name)) {
             for (long place = 0; place < length; place += part.limit()) {
                 part.clear().limit((int) Math.min(part.capacity(), length - place));
                 file.read(part, place);
+                if (place > 0) {
+                    copy.force();
+                }
                 copy.write(part.flip(), place);
             }
             copy.force();

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.rmqtt.api.journal.IoTimer;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.journal.SummaryVisitor;
@@ -32,7 +33,7 @@ final class SegmentStore implements Closeable {
 
     private final Folder folder;
     private final SecureRandom random = new SecureRandom();
-    private final EntryWriter writer = new EntryWriter();
+    private final EntryWriter writer;
 
     private final Segments segments = new Segments();
 
@@ -53,6 +54,12 @@ final class SegmentStore implements Closeable {
     private long closedAt;
 
     SegmentStore(Folder folder, Counts counts) {
+        this(folder, counts, new IoTimer(System::nanoTime));
+    }
+
+    /** A store that reports the progress of {@link #write} to a timer. */
+    SegmentStore(Folder folder, Counts counts, IoTimer writeTimer) {
+        this.writer = new EntryWriter(writeTimer);
         this.folder = folder;
         this.counts = counts;
         mark = new SyncMark(folder, segments);
@@ -331,7 +338,7 @@ final class SegmentStore implements Closeable {
         writer.drops(group.drops());
         long end = writer.end(group.last());
         long before = System.nanoTime();
-        segment.file.force();
+        writer.force();
         isSpoiled = false;
         counts.forceNanos.add(System.nanoTime() - before);
         counts.groups.increment();

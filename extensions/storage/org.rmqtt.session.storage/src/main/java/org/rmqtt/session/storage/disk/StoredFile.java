@@ -6,6 +6,9 @@ import java.nio.ByteBuffer;
 
 /** A file of a {@link Folder}, as far as the journal uses one. Thread-safe. */
 public interface StoredFile extends Closeable {
+    /** A bulk write is synced after so many bytes. It then proceeds at the pace of the disk, and no fsync waits behind all of it. */
+    int MAX_UNSYNCED_BYTES = 1024 * 1024;
+
     /** Writes all that the buffer has. It may get lost until {@link #force} has returned. */
     void write(ByteBuffer source, long position) throws IOException;
 
