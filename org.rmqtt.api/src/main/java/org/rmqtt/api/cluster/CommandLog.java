@@ -39,4 +39,10 @@ public interface CommandLog {
 
     /** Gives up leadership to another member if this one leads; completes when done, or when it cannot be done. */
     CompletionStage<Void> stepDown();
+
+    /**
+     * Sets whether this member stays out of elections, whatever its priority. It still votes and replicates. The caller must know that the
+     * other members are a quorum without it, and repeats the call periodically. A leader must also {@link #stepDown}.
+     */
+    default void setAbstaining(boolean isAbstaining) {}
 }

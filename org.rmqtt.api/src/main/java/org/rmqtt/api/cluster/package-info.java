@@ -5,7 +5,7 @@
  * nothing of Raft or gRPC.
  */
 @Export
-@Version("1.10.0")
+@Version("1.11.0")
 package org.rmqtt.api.cluster;
 
 import org.osgi.annotation.bundle.Export;

@@ -163,6 +163,14 @@ class MembershipTest {
             until(
                     "it gives leadership away though it is preferred, and gets it back",
                     () -> preferred.isLeader() && preferred.log.status().term() >= term + 2);
+
+            preferred.log.setAbstaining(true);
+            until("another node leads while it abstains", () -> {
+                preferred.log.stepDown();
+                return cluster.leader() != preferred;
+            });
+            preferred.log.setAbstaining(false);
+            until("it leads again", preferred::isLeader);
         }
     }
 

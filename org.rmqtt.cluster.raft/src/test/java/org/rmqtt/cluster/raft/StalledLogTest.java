@@ -15,11 +15,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.cluster.raft.server.RaftNode;
 
-/** The volume with the leader's log and vote hangs. */
+/** The leader's log hangs, with or without the file of its term and vote. */
 class StalledLogTest {
     @TempDir
     Path directory;
@@ -83,8 +83,8 @@ class StalledLogTest {
     }
 
     @ParameterizedTest
-    @EnumSource
-    void theStallIsMeasuredAndTheLeaderStepsDownWithoutItsDisk(Obstacle obstacle) throws Exception {
+    @CsvSource({"NONE,true", "PRIORITY,true", "PRIORITY,false", "CONFIGURATION_CHANGE,true"})
+    void theStallIsMeasuredAndTheLeaderStepsDownWithoutItsDisk(Obstacle obstacle, boolean voteHangs) throws Exception {
         boolean isPreferred = obstacle == Obstacle.PRIORITY;
         CompletableFuture<Void> disk = new CompletableFuture<>();
         try (Cluster cluster = new Cluster(directory, 3)) {
@@ -118,7 +118,10 @@ class StalledLogTest {
                                             .map(peer -> peer.withPriority(peer.nodeId() == sick.id ? 0 : 1))
                                             .toList());
                 }
-                beforeEachVote(sick, disk::join);
+                if (voteHangs) {
+                    beforeEachVote(sick, disk::join);
+                }
+                sick.log.setAbstaining(true);
                 until("another node leads", () -> {
                     sick.log.stepDown();
                     return cluster.all().stream().anyMatch(member -> member.id != sick.id && member.isLeader());
@@ -128,6 +131,10 @@ class StalledLogTest {
                 disk.complete(null);
             }
             writeUntil(sick, "the disk is fast again", () -> store.latencyMillis() < 1000);
+            until("it has given up its priority", () -> {
+                sick.log.stepDown();
+                return !isPreferred || first.own().orElseThrow().priority() == 0;
+            });
             sick.commit("with it");
         }
     }

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes a member with a failed disk out of service while the others can do without it. It disconnects its clients and has itself declared
- * down, so the rest is an ordinary failover and rejoin, which need nothing from its disk. Its Raft server keeps running as a follower.
- * {@link #check} is confined to the cluster's thread.
+ * down, so the rest is an ordinary failover and rejoin, which need nothing from its disk. Its Raft server keeps running as a follower,
+ * and stands for no election. {@link #check} is confined to the cluster's thread.
  */
 final class DiskWithdrawal {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWithdrawal.class);
@@ -62,6 +62,9 @@ final class DiskWithdrawal {
             state = new Serving();
             isDispensable = false;
             contraryMillis = 0;
+            if (log != null) {
+                log.setAbstaining(false);
+            }
             return;
         }
         List<Failure> failures = Stream.of(journal, logDisk)
@@ -70,6 +73,8 @@ final class DiskWithdrawal {
         String reason = failures.stream().map(Failure::text).collect(Collectors.joining("; "));
         Map<Long, DiskReplyProto> faster = reports.fasterNodes();
         boolean hasQuorum = !faster.isEmpty() && isQuorum(log.status(), faster, logDisk.slowMillis() == 0);
+        // if the quorum needs this node, it may have the only log that can win an election
+        log.setAbstaining(!failures.isEmpty() && isQuorum(log.status(), faster, false));
         if (hasQuorum && !failures.isEmpty()) {
             log.stepDown();
         }
@@ -87,13 +92,13 @@ final class DiskWithdrawal {
         }
     }
 
-    private boolean isQuorum(LogStatus status, Map<Long, DiskReplyProto> faster, boolean isOwnLogFast) {
+    private boolean isQuorum(LogStatus status, Map<Long, DiskReplyProto> faster, boolean countsItself) {
         List<Long> voters = status.members().stream()
                 .filter(LogStatus.Member::voting)
                 .map(LogStatus.Member::nodeId)
                 .toList();
         long fast = voters.stream()
-                .filter(id -> id == parts.nodeId() ? isOwnLogFast : faster.containsKey(id))
+                .filter(id -> id == parts.nodeId() ? countsItself : faster.containsKey(id))
                 .count();
         return 2 * fast > voters.size();
     }

@@ -59,6 +59,14 @@ final class RaftCommandLog implements CommandLog, TimedStore {
     }
 
     @Override
+    public void setAbstaining(boolean isAbstaining) {
+        RaftNode current = server.get();
+        if (current != null) {
+            current.setAbstaining(isAbstaining);
+        }
+    }
+
+    @Override
     public String location() {
         RaftNode current = server.get();
         return current == null ? "the Raft log" : current.settings().storage().toString();

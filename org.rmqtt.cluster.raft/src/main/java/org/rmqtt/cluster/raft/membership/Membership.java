@@ -169,7 +169,7 @@ public final class Membership {
         leadersDiffer = looksThatDiffer >= LOOKS;
         if (looksThatDiffer == LOOKS) {
             LOG.warn(
-                    "Preferred leader mismatch: leader_id is {} on this node, but the preferred leaders of the cluster are {}; set the same leader_id on all nodes",
+                    "Preferred leader mismatch: leader_id is {} on this node, but the preferred leaders of the cluster are {}; set the same leader_id on all nodes. A node with a failed disk is not preferred until it has recovered",
                     wanted,
                     preferred);
         }
@@ -201,7 +201,8 @@ public final class Membership {
         if (!wanted.isEmpty()) {
             return wanted.values().stream().findFirst();
         }
-        int priority = now.membership().priorityOf(now.nodeId());
+        // a leader would try again and again to transfer its role to a node with a higher priority
+        int priority = current.isAbstaining() ? 0 : now.membership().priorityOf(now.nodeId());
         return own.get().priority() == priority
                 ? Optional.empty()
                 : Optional.of(new Change(Change.Kind.PRIORITY, now.nodeId(), Integer.toString(priority)));

@@ -54,8 +54,11 @@ public final class EarlyElection {
         this.server = server;
     }
 
-    /** Answers {@link #SUBJECT}, with no bytes if the node is null or has no log. */
+    /** Answers {@link #SUBJECT}, with no bytes if the node is null or has no log. One that abstains ranks last. */
     public static byte[] answer(RaftNode node) {
+        if (node != null && node.isAbstaining()) {
+            return new byte[2 * Long.BYTES];
+        }
         TermIndex last = node == null || !node.isAlive() ? null : node.lastEntry();
         return last == null
                 ? new byte[0]

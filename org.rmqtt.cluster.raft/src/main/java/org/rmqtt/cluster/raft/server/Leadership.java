@@ -37,7 +37,8 @@ final class Leadership {
 
     /** Also true just after a transfer: a preferred leader that is about to stop must not take over again. */
     synchronized boolean isGoing() {
-        return !transfer.isDone() || (!node.isLeader() && System.nanoTime() - transferredNanos < ABSTAIN_NANOS);
+        return !transfer.isDone()
+                || (!node.isLeader() && !node.isAbstaining() && System.nanoTime() - transferredNanos < ABSTAIN_NANOS);
     }
 
     /** Completes when the transfer has succeeded or failed, and immediately if there is no target. */
@@ -90,7 +91,7 @@ final class Leadership {
             LOG.info("Leadership transfer failed: {}", Causes.text(e));
         }
         // Ratis transfers only after the leader has committed the start of its term and any configuration change.
-        // It is not elected again, because standing needs a write to the same disk.
+        // A node that abstains is not elected again.
         if (leadsWithStalledDisk() && (!node.isLeader() || !node.isStable() || !isConfigurationCommitted())) {
             done(() -> node.transferTo(null)).exceptionally(failure -> null).join();
         }

@@ -51,6 +51,7 @@ import org.rmqtt.cluster.raft.disk.DamagedStorageException;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.snapshot.Compression;
+import org.rmqtt.lib.ratis.Abstention;
 import org.rmqtt.lib.ratis.CacheEviction;
 import org.rmqtt.lib.ratis.PeerAddresses;
 import org.slf4j.Logger;
@@ -70,6 +71,7 @@ public final class RaftNode implements AutoCloseable {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final Leadership leadership = new Leadership(this);
+    private final Abstention abstention = new Abstention();
     private final LogTimer timer = new LogTimer(System::nanoTime);
     private final PeerAddresses addresses = new PeerAddresses();
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
@@ -113,7 +115,8 @@ public final class RaftNode implements AutoCloseable {
                 .setGroup(RaftGroup.valueOf(group, identity.isFounder() ? founders(identity) : List.of()))
                 .setStateMachine(machine)
                 .setProperties(properties)
-                .setParameters(RatisProperties.parameters(settings.raft().security()))
+                .setParameters(abstention.addTo(
+                        RatisProperties.parameters(settings.raft().security())))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         earlyElection = new EarlyElection(this, server);
@@ -480,6 +483,16 @@ public final class RaftNode implements AutoCloseable {
     /** Whether this node is about to give leadership away, and with it its priority. */
     public boolean isGivingLeadershipAway() {
         return leadership.isGoing();
+    }
+
+    /** See {@link org.rmqtt.api.cluster.CommandLog#setAbstaining}. */
+    public void setAbstaining(boolean isAbstaining) {
+        abstention.set(division, isAbstaining, task -> Background.start("rmqtt-raft-election", task));
+    }
+
+    /** Whether this node stands for no election. */
+    public boolean isAbstaining() {
+        return abstention.isActive();
     }
 
     /** Asks the server to give leadership to a member; with null, to step down and leave it to an election. */

@@ -34,6 +34,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  *   <li>A joining peer that already has all entries counts as caught up.
  *   <li>The leader does not spin while a follower is down.
  *   <li>A failed leadership transfer does not block writes ({@link FailedTransfers}).
+ *   <li>A server that abstains vetoes no election ({@link Abstention}).
  * </ul>
  *
  * <p>Its name is the value of {@code raft.rpc.type}; {@code raft.server.log.log-metadata.enabled} is to be false then.
@@ -87,8 +88,10 @@ public final class PromptGrpc implements RpcType {
         }
 
         private static Parameters customized(Parameters parameters, OwnRequests requests) {
-            GrpcConfigKeys.Server.setServicesCustomizer(
-                    parameters, (server, types) -> server.directExecutor().intercept(requests));
+            WithheldVetoes vetoes = new WithheldVetoes(Abstention.of(parameters));
+            GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> server.directExecutor()
+                    .intercept(requests)
+                    .intercept(vetoes));
             return parameters;
         }
 

@@ -197,6 +197,11 @@ public final class SimLog {
         return volume.hasSynced(TICK_MILLIS);
     }
 
+    /** Whether the running log server of a node stands for no election. */
+    public boolean isAbstaining(long nodeId) {
+        return servers.get(nodeId).isAbstaining;
+    }
+
     /** The node that leads, or 0. */
     public long leader() {
         return leader == null ? 0 : leader.id;
@@ -322,6 +327,7 @@ public final class SimLog {
         private Batch inFlight;
         private long sentMillis;
         private boolean isStopped;
+        private boolean isAbstaining;
         private boolean isHeld;
         private boolean areBarriersHeld;
         private boolean isApplying;
@@ -403,6 +409,7 @@ public final class SimLog {
             if (missesLeader(now)) {
                 knownLeader = null;
                 if (voters.contains(id)
+                        && !isAbstaining
                         && isDurable(this, SimLog::hasSynced)
                         && isMajority(other -> talk(this, other) && other.missesLeader(now))) {
                     elect(this);
@@ -542,11 +549,16 @@ public final class SimLog {
         }
 
         @Override
+        public void setAbstaining(boolean isAbstaining) {
+            this.isAbstaining = isAbstaining;
+        }
+
+        @Override
         public CompletionStage<Void> stepDown() {
             CompletableFuture<Void> done = new CompletableFuture<>();
             scheduler.after(4 * network.latency(), () -> {
                 List<Server> others = servers.values().stream()
-                        .filter(other -> voters.contains(other.id))
+                        .filter(other -> voters.contains(other.id) && !other.isAbstaining)
                         .filter(other -> other != this && talk(this, other) && isDurable(other, SimLog::hasSynced))
                         .toList();
                 if (leader == this && !others.isEmpty()) {

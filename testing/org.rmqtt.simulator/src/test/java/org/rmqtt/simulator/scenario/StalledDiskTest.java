@@ -97,6 +97,7 @@ class StalledDiskTest extends ClusterScenario {
         cluster.scheduler().runFor(30_000);
         assertThat(incarnation(sick)).isNull();
         assertThat(cluster.log().leader()).isNotEqualTo(sick);
+        assertThat(cluster.log().isAbstaining(sick)).isTrue();
         assertThat(bystander.hasSocket()).isFalse();
         assertThat(attempt(bystander, sick).reason()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
         String failure = (store.equals("log") ? "simulated-raft/" : "simulated/") + " is stalled";
@@ -108,6 +109,19 @@ class StalledDiskTest extends ClusterScenario {
         assertThat(connect(archive, sick)).isTrue();
         expect(archive, "before", "during", "after");
         assertThat(alarms(sick)).isEmpty();
+        assertThat(cluster.log().isAbstaining(sick)).isFalse();
+    }
+
+    @Test
+    void aWithdrawnNodeStandsForElectionWhenTheQuorumNeedsIt() {
+        start(SimCluster.Settings.of(3), false);
+        cluster.node(sick).disk().volume().hang(90_000);
+        sensor.publish("t", "during", QoS.EXACTLY_ONCE);
+        until("the node is down", () -> incarnation(sick) == null);
+
+        cluster.node(cluster.log().leader()).kill();
+        until("it is eligible", () -> !cluster.log().isAbstaining(sick));
+        assertThat(broker(sick).cluster().isWithdrawn()).isTrue();
     }
 
     @ParameterizedTest
