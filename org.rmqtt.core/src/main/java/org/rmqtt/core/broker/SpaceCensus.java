@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.broker.SpaceOwner;
@@ -17,8 +16,8 @@ import org.rmqtt.api.broker.SpaceOwner.Data;
 import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.SpaceView.Share;
 import org.rmqtt.api.broker.SpaceView.Store;
-import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.limits.capacity.StoreUsage;
 import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.limits.space.OwnerTally;
@@ -109,10 +108,9 @@ final class SpaceCensus {
     }
 
     private void addDelayed(List<DelayedView> delayed) {
-        ToLongFunction<Message> weigher = broker.delayed().weigher();
         for (DelayedView each : delayed) {
             Owners owners = Owners.of(Data.DELAYED, each.message().origin());
-            add(Store.DELAYED, owners, weigher.applyAsLong(each.message()));
+            add(Store.DELAYED, owners, DelayedMessages.weightOf(each.message()));
             add(Store.JOURNAL, owners, Weight.of(each.message()));
         }
     }

@@ -15,7 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.broker.SpaceOwner;
@@ -189,25 +188,14 @@ public final class DelayedMessages {
         return Math.max(1, (budget.held(Holder.DELAYED) + budget.free()) / (parts() + 1));
     }
 
-    /** What the maximum number of messages would weigh at their present average. */
-    private long countLimit() {
-        int messages = count();
-        return messages == 0 ? Long.MAX_VALUE : (long) ((double) budget.held(Holder.DELAYED) * max / messages);
-    }
-
-    private boolean isCountNearer() {
-        return countLimit() < memoryLimit();
-    }
-
-    /** The messages in relation to the nearer of their two limits. */
+    /** The messages in relation to their memory limit. Their maximum number is exact, and has no reserve. */
     public StoreUsage usage() {
-        return new StoreUsage(budget.held(Holder.DELAYED), Math.min(memoryLimit(), countLimit()));
+        return new StoreUsage(budget.held(Holder.DELAYED), memoryLimit());
     }
 
     /** A message's part of that. */
-    public ToLongFunction<Message> weigher() {
-        long average = budget.held(Holder.DELAYED) / Math.max(1, count());
-        return isCountNearer() ? message -> average : message -> PLACE + Weight.of(message);
+    public static int weightOf(Message message) {
+        return PLACE + Weight.of(message);
     }
 
     /** Deletes the messages of some origins, apart from those that are moving to their replicas; completes with their number. */
@@ -258,14 +246,14 @@ public final class DelayedMessages {
      * @param whenStored run on any thread if the message waits: when it is replicated, or has been appended to the journal
      */
     public Outcome add(Message message, long delaySeconds, Runnable withIt, Runnable whenStored) {
-        int weight = PLACE + Weight.of(message);
+        int weight = weightOf(message);
         boolean isLargeOwner = budget.space()
                 .refuses(SpaceView.Store.DELAYED, () -> Owners.of(SpaceOwner.Data.DELAYED, message.origin()));
-        if (!budget.admits(parts() * budget.held(Holder.DELAYED), weight, 1) || (isLargeOwner && !isCountNearer())) {
+        if (!budget.admits(parts() * budget.held(Holder.DELAYED), weight, 1) || isLargeOwner) {
             budget.notices().notDelayed(message.origin().clientId());
             return immediate ? Outcome.PUBLISH_NOW : Outcome.REFUSED;
         }
-        if (count.incrementAndGet() > max || isLargeOwner) {
+        if (count.incrementAndGet() > max) {
             count.decrementAndGet();
             return immediate ? Outcome.PUBLISH_NOW : Outcome.REFUSED;
         }
@@ -352,7 +340,7 @@ public final class DelayedMessages {
 
     private void addAgain(Message message, long dueMillis, Journal keptIn, long number, Adopter adopter) {
         count.incrementAndGet();
-        budget.add(Holder.DELAYED, PLACE + Weight.of(message));
+        budget.add(Holder.DELAYED, weightOf(message));
         // a clock that is behind must not make it wait for longer than its whole delay
         long now = Math.max(env.currentTimeMillis(), message.createdMillis());
         await(message, Math.max(0, dueMillis - now), keptIn, number, adopter);
@@ -412,7 +400,7 @@ public final class DelayedMessages {
 
     private void uncount(Message message) {
         count.decrementAndGet();
-        budget.add(Holder.DELAYED, -PLACE - Weight.of(message));
+        budget.add(Holder.DELAYED, -weightOf(message));
     }
 
     /** The queue whose first message is due first. */
