@@ -7,7 +7,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.operation.AlarmSource;
 
-/** Raises alarms for retained messages that are refused, lost or unavailable, for messages dropped at a tenant's quota, and for nearly full stores. */
+/** Raises alarms for retained messages that are refused, lost or unavailable, for messages dropped at a tenant's quota, for exceeded queue limits, and for nearly full stores. */
 @Component
 public final class MessageAlarms implements AlarmSource {
     private final Broker broker;
@@ -20,9 +20,14 @@ public final class MessageAlarms implements AlarmSource {
 
     @Override
     public List<Condition> conditions() {
+        return conditions(broker);
+    }
+
+    static List<Condition> conditions(Broker broker) {
         return Stream.of(
                         broker.retained().conditions(),
                         TenantViews.conditions(broker),
+                        ExceededQueues.conditions(broker.routing().full()),
                         broker.space().conditions())
                 .flatMap(List::stream)
                 .toList();

@@ -81,7 +81,7 @@ final class PublishBackpressure {
     private boolean drainsFullStorage(Message message) {
         return message.qos() != QoS.AT_MOST_ONCE
                 && client.context().delivery().persistence().isUnwritable()
-                && DrainReserves.mayBorrow(client.session(), message, true);
+                && DrainReserves.check(client.session(), message, true) != DrainReserves.Verdict.BACKPRESSURE;
     }
 
     /** Waits until another loop or node has caught up. The allowance covers less than a round of steps. */

@@ -28,6 +28,7 @@ import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.DrainReserves;
+import org.rmqtt.core.session.DrainReserves.Verdict;
 import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.ReservedAddresses;
@@ -333,8 +334,14 @@ final class PublishFlow {
         boolean isDelayed = delaySeconds != NOW;
         Rejection rejection = qos == QoS.AT_MOST_ONCE ? null : context.rejection(message, isDelayed);
         boolean lacksRoom = qos != QoS.AT_MOST_ONCE && !persistence.hasRoom() && !deletesRetained(message);
-        boolean isFromReserve = (rejection != null || (lacksRoom && persistence.isUnwritable()))
-                && DrainReserves.borrow(session, message, isDelayed);
+        Verdict verdict = rejection != null || (lacksRoom && persistence.isUnwritable())
+                ? DrainReserves.borrow(session, message, isDelayed)
+                : Verdict.BACKPRESSURE;
+        if (verdict == Verdict.REFUSE && !v5) {
+            disconnectDrainingClient();
+            return;
+        }
+        boolean isFromReserve = verdict == Verdict.ACCEPT;
         if (rejection != null && !isFromReserve) {
             if (v5) {
                 routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, rejection.text());
@@ -342,7 +349,7 @@ final class PublishFlow {
                 client.backpressure()
                         .awaitCapacity(
                                 () -> context.rejection(message, isDelayed) != null
-                                        && !DrainReserves.mayBorrow(session, message, isDelayed),
+                                        && DrainReserves.check(session, message, isDelayed) == Verdict.BACKPRESSURE,
                                 () -> accept(allowed, qos, packetId, delaySeconds));
             }
             return;
@@ -370,6 +377,16 @@ final class PublishFlow {
                     packetId);
         } else {
             new DelayedPublishes(client, routing).publish(message, qos, packetId, delaySeconds);
+        }
+    }
+
+    /** MQTT 3 cannot refuse a message, and a pause would hold back the acknowledgements that free space. */
+    private void disconnectDrainingClient() {
+        if (client.isOpen()) {
+            context.counters().add(Counter.BACKPRESSURE_DISCONNECTED);
+            client.expel(
+                    ReasonCode.QUOTA_EXCEEDED,
+                    "it consumes from a full disk or in-memory queue, and its messages have used up the reserve");
         }
     }
 

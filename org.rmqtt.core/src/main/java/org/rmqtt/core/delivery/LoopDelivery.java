@@ -536,13 +536,13 @@ public final class LoopDelivery {
                                 shared.picker().avoidsFull());
     }
 
-    /** The reserves of all full queues and storages that a message would go to; the parameters are those of {@link #rejection}. */
-    public Set<DrainReserve> reservesFor(String topic, boolean isStored) {
+    /** The reserves of all full queues and storages that a client's message would go to; the other parameters are those of {@link #rejection}. */
+    public Set<DrainReserve> reservesFor(String publisher, String topic, boolean isStored) {
         RoutingTable table = routing.current();
         CapacityTable capacity = table.capacity();
         FilterRoutes[] routes = cache.match(table, topic).routes;
         Set<DrainReserve> reserves =
-                capacity.reservesFor(topic, routes, shared.picker().avoidsFull());
+                capacity.reservesFor(publisher, topic, routes, shared.picker().avoidsFull());
         if ((isStored && persistence.journal().node().clusterCapacity().isExhausted())
                 || (persistence.isUnwritable() && (isStored || capacity.mayPersistLocally(routes)))) {
             reserves.add(capacity.storageReserve());

@@ -60,8 +60,8 @@ public final class CapacityTable {
     }
 
     /** The reserves of all full queues and nodes that a message would go to. */
-    public Set<DrainReserve> reservesFor(String topic, FilterRoutes[] matched, boolean avoidsFull) {
-        Set<DrainReserve> reserves = queues.reservesFor(topic, group -> rejects(group, avoidsFull));
+    public Set<DrainReserve> reservesFor(String publisher, String topic, FilterRoutes[] matched, boolean avoidsFull) {
+        Set<DrainReserve> reserves = queues.reservesFor(publisher, topic, group -> rejects(group, avoidsFull));
         if (needsFullNode(topic, matched, avoidsFull)) {
             reserves.add(storageReserve);
         }

@@ -15,7 +15,7 @@ public final class DrainReserve {
 
     DrainReserve() {}
 
-    /** Whether another message may exceed the limit. */
+    /** Whether the reserve covers another message. The consumers of a persisted queue may borrow from it regardless. */
     public boolean hasRoom() {
         return messages.get() < MAX_MESSAGES && bytes.get() < MAX_BYTES;
     }

@@ -90,12 +90,16 @@ public final class FullSessions {
                                 .anyMatch(group -> group != null && isFullGroup.test(group)));
     }
 
-    /** Whether a client consumes from a full queue: its own, or a work queue. */
-    public boolean isConsumer(String clientId) {
-        return contains(clientId)
-                || workQueues.values().stream()
-                        .map(queue -> groups.apply(queue.consumers))
-                        .anyMatch(group -> group != null && group.member(clientId) != null);
+    /** The reserves of the full queues that a client consumes from: its own, and the work queues that it subscribes to. */
+    public Stream<DrainReserve> consumedBy(String clientId) {
+        return Stream.concat(
+                reserveOf(clientId),
+                workQueues.values().stream()
+                        .filter(queue -> {
+                            SharedGroup group = groups.apply(queue.consumers);
+                            return group != null && group.member(clientId) != null;
+                        })
+                        .map(FullWorkQueue::reserve));
     }
 
     /** The reserve of a session, if it is full. */
@@ -110,8 +114,8 @@ public final class FullSessions {
                 .map(FullWorkQueue::reserve);
     }
 
-    /** The reserves of the sessions that {@linkplain #rejects reject} a topic. For a shared group, the least used one counts. */
-    Set<DrainReserve> reservesFor(String topic, Predicate<SharedGroup> isFullGroup) {
+    /** The reserves of the sessions that {@linkplain #rejects reject} a topic. For a shared group, the publisher's own counts, or else the least used. */
+    Set<DrainReserve> reservesFor(String publisher, String topic, Predicate<SharedGroup> isFullGroup) {
         Set<DrainReserve> reserves = new HashSet<>();
         FilterIndex<Subscribers> filters = index;
         if (DirectTopics.is(topic)) {
@@ -122,8 +126,11 @@ public final class FullSessions {
                 for (TopicFilter filter : new HashSet<>(each.shared.values())) {
                     SharedGroup group = groups.apply(filter);
                     if (group != null && isFullGroup.test(group)) {
+                        boolean isFullMember = contains(publisher) && group.member(publisher) != null;
                         Arrays.stream(group.members())
-                                .flatMap(member -> reserveOf(member.clientId()))
+                                .map(SharedGroup.Member::clientId)
+                                .filter(member -> !isFullMember || member.equals(publisher))
+                                .flatMap(this::reserveOf)
                                 .min(Comparator.comparingLong(DrainReserve::usedBytes))
                                 .ifPresent(reserves::add);
                     }

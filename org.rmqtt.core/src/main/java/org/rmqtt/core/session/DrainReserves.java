@@ -1,7 +1,9 @@
 package org.rmqtt.core.session;
 
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.journal.NodeJournal;
@@ -12,32 +14,86 @@ import org.rmqtt.core.routing.RoutingTable;
 
 /**
  * Lets a client that drains a full queue or disk publish above the limits. Its acknowledgements wait behind its messages, so pausing it would be
- * a deadlock. It need not drain the queue that it publishes to, because two full queues may feed each other. Called on the session's loop.
+ * a deadlock. Called on the session's loop.
+ *
+ * <p>The limit of a persisted queue does not apply to its own consumers. Anything else that is full lends them a bounded {@link DrainReserve}:
+ * the disk, a queue that is only in memory, and the queue of other consumers, since two full queues may feed each other.
  */
 public final class DrainReserves {
     private DrainReserves() {}
 
-    /** Whether {@link #borrow} would succeed. */
-    public static boolean mayBorrow(Session session, Message message, boolean isDelayed) {
-        return available(session, message, isDelayed) != null;
+    /** What happens to a message for a full queue or disk. */
+    public enum Verdict {
+        /** It is accepted above the limit. */
+        ACCEPT,
+        /** Its publisher is paused or refused like any other. */
+        BACKPRESSURE,
+        /** A reserve is used up, and pausing the publisher would be a deadlock: it is refused or disconnected. */
+        REFUSE
     }
 
-    /** Charges a message to the reserve of everything full that it goes to; false if the client drains nothing, or a reserve is used up. */
-    public static boolean borrow(Session session, Message message, boolean isDelayed) {
-        Set<DrainReserve> reserves = available(session, message, isDelayed);
-        if (reserves != null) {
-            reserves.forEach(reserve -> reserve.borrow(FeedQueue.bytesOf(message)));
+    /** What {@link #borrow} would return. */
+    public static Verdict check(Session session, Message message, boolean isDelayed) {
+        return decide(session, message, isDelayed, new HashSet<>());
+    }
+
+    /** Decides on a message, and charges an accepted one to the reserve of everything full that it goes to. */
+    public static Verdict borrow(Session session, Message message, boolean isDelayed) {
+        Set<DrainReserve> targets = new HashSet<>();
+        Verdict verdict = decide(session, message, isDelayed, targets);
+        if (verdict == Verdict.ACCEPT) {
+            targets.forEach(reserve -> reserve.borrow(FeedQueue.bytesOf(message)));
         }
-        return reserves != null;
+        return verdict;
     }
 
-    private static @Nullable Set<DrainReserve> available(Session session, Message message, boolean isDelayed) {
+    /** Adds the reserves that the message needs to {@code targets}. */
+    private static Verdict decide(Session session, Message message, boolean isDelayed, Set<DrainReserve> targets) {
+        Set<DrainReserve> sources = sources(session);
+        boolean drainsStorage = drainsStorage(session);
+        if (sources.isEmpty() && !drainsStorage) {
+            return Verdict.BACKPRESSURE;
+        }
         LoopDelivery delivery = session.context().delivery();
-        if (!delivery.routing().full().isConsumer(session.clientId()) && !drainsStorage(session)) {
-            return null;
+        DrainReserve storage = delivery.routing().capacity().storageReserve();
+        targets.addAll(delivery.reservesFor(session.clientId(), message.topic(), isDelayed || message.retain()));
+        boolean feedsItself = !Collections.disjoint(sources, targets);
+        if (feedsItself && drainsStorage) {
+            // the routes do not show that a follower of its queue is full
+            targets.add(storage);
         }
-        Set<DrainReserve> reserves = delivery.reservesFor(message.topic(), isDelayed || message.retain());
-        return reserves.stream().allMatch(DrainReserve::hasRoom) ? reserves : null;
+        List<DrainReserve> usedUp = targets.stream()
+                .filter(target -> !target.hasRoom() && !(sources.contains(target) && isPersisted(session, target)))
+                .toList();
+        if (usedUp.isEmpty()) {
+            return Verdict.ACCEPT;
+        }
+        return drainsStorage || !Collections.disjoint(sources, usedUp) || (feedsItself && usedUp.contains(storage))
+                ? Verdict.REFUSE
+                : Verdict.BACKPRESSURE;
+    }
+
+    /** The reserves of the full queues that a client consumes from. A worker that has unsubscribed may still have jobs in flight. */
+    private static Set<DrainReserve> sources(Session session) {
+        FullSessions full = session.context().delivery().routing().full();
+        Set<DrainReserve> sources = new HashSet<>();
+        if (!full.isEmpty()) {
+            full.consumedBy(session.clientId()).forEach(sources::add);
+            session.outbound().inflightMessages().window().inOrder(sent -> sent.ofQueue != null).stream()
+                    .map(sent -> sent.ofQueue.filter())
+                    .distinct()
+                    .flatMap(full::reserveOf)
+                    .forEach(sources::add);
+        }
+        return sources;
+    }
+
+    /** Whether the journal bounds a source. A queue that is only in memory would drop acknowledged messages instead. */
+    private static boolean isPersisted(Session session, DrainReserve source) {
+        FullSessions full = session.context().delivery().routing().full();
+        return journal(session).isOn()
+                && (session.inbox().isPersistent()
+                        || full.reserveOf(session.clientId()).noneMatch(source::equals));
     }
 
     private static boolean drainsStorage(Session session) {

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.broker.BrokerAlarms;
 import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
@@ -23,6 +25,9 @@ import org.rmqtt.simulator.world.SimQueues;
 /** An MQTT 3 worker publishes its results and then acknowledges its job, while a queue or the disk is full. */
 class ConsumeAndPublishTest extends ClusterScenario {
     private static final int LIMIT = 20;
+
+    /** So large that 16 use up a reserve. */
+    private static final int LARGE = DrainReserve.MAX_BYTES / 16;
 
     private SimQueues queues;
 
@@ -97,44 +102,108 @@ class ConsumeAndPublishTest extends ClusterScenario {
         until("each job has a result", () -> Set.copyOf(consumer.received()).size() == jobs);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void aWorkerThatReplacesEachJobOfItsFullQueueNeverUsesUpTheReserve(int nodes) {
-        start(nodes);
-        int size = 64 << 10;
-        int jobs = fill("a", size);
-        int generations = 2 * DrainReserve.MAX_BYTES / size / jobs;
-        SimClient worker = startWorker("worker", "a", "a", generations, size);
-
-        until("all are done", () -> worker.deliveries().size() == jobs * (generations + 1));
-    }
-
     @Test
     void twoFullQueuesThatFeedEachOtherDrain() {
         start(1);
-        int jobs = fill("a", 0) + fill("b", 0);
-        SimClient one = startWorker("one", "a", "b", 3, 0);
-        SimClient other = startWorker("other", "b", "a", 3, 0);
+        int size = 64 << 10;
+        int jobs = fill("a", size) + fill("b", size);
+        // twice the reserve passes through each
+        int generations = 4 * DrainReserve.MAX_BYTES / size / jobs;
+        SimClient one = startWorker("one", "a", "b", generations, size);
+        SimClient other = startWorker("other", "b", "a", generations, size);
 
-        until("all are done", () -> one.deliveries().size() + other.deliveries().size() == 4 * jobs);
+        until("all are done", () -> one.deliveries().size() + other.deliveries().size() == jobs * (generations + 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aWorkerSplitsTheJobsOfItsFullQueueIntoLargerOnes(int nodes) {
+        start(nodes);
+        int jobs = fill("a", 0);
+        SimClient worker = startWorker("worker", "a", "a", 1, LARGE);
+
+        until("all are done", () -> worker.deliveries().size() == 2 * jobs);
+        assertThat(worker.visits()).hasSize(1);
+    }
+
+    /** Has jobs of a queue in flight, and acknowledges none. */
+    private SimClient busyWorker(SimClient worker, String filter) {
+        worker.acknowledgeManually(job -> {});
+        connect(worker, cluster.nodes().size());
+        subscribe(worker, filter, QoS.AT_LEAST_ONCE);
+        settle();
+        return worker;
+    }
+
+    /** Returns how many of the messages are accepted. */
+    private int publishAll(SimClient worker, String topic, int messages, int size) {
+        for (int i = 0; i < messages && worker.isConnected(); i++) {
+            worker.publish(new Published(topic, worker.id() + i, QoS.AT_LEAST_ONCE, false, size));
+            settle();
+        }
+        return worker.acknowledged().size();
+    }
+
+    private List<String> alarms(long node) {
+        return BrokerAlarms.of(broker(node), "queue");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theLimitIsSoftForAWorkerThatHasUnsubscribedAndAnAlarmSaysSo(int nodes) {
+        start(nodes);
+        fill("a", 0);
+        SimClient worker = busyWorker(new SimClient(cluster, "worker", true).withMqtt5(4), filterOf("a"));
+        worker.unsubscribe(filterOf("a"));
+        settle();
+        assertThat(alarms(nodes)).isEmpty();
+
+        assertThat(publishAll(worker, "a", 20, LARGE)).isEqualTo(20);
+        assertThat(alarms(nodes)).singleElement().asString().startsWith("queue a exceeds its limit");
+        assertThat(publishAll(clean("other", nodes), "a", 1, 0)).isZero();
+
+        worker.disconnect();
+        clean("consumer", 1).subscribe(filterOf("a"), QoS.AT_LEAST_ONCE);
+        until("the alarm ends", () -> alarms(nodes).isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, t, 20", "false, $share/g/t, 20", "true, t, 16"})
+    void theLimitOfASessionIsSoftForItsClientIfItIsPersisted(boolean isClean, String filter, int accepted) {
+        start(1);
+        broker(1).registry().setWhenFull(WhenFull.REJECT);
+        SimClient worker = busyWorker(new SimClient(cluster, "worker", isClean).withMaxQueued(LIMIT), filter);
+        assertThat(fill("t", 0)).isLessThan(200);
+
+        assertThat(publishAll(worker, "t", 20, LARGE)).isEqualTo(accepted);
+        assertThat(worker.isConnected()).isEqualTo(!isClean);
     }
 
     @Test
-    void aQueueThatOnlyGrowsStopsAtTheReserveHoweverManyWorkersItHas() {
+    void theNextQueueOfAPipelineStopsAtTheReserveHoweverManyWorkersFeedIt() {
         start(1);
         fill("a", 0);
-        int size = DrainReserve.MAX_BYTES / 4;
-        List<SimClient> workers =
-                IntStream.range(0, 3).mapToObj(i -> clean("worker" + i, 1)).toList();
-        for (SimClient worker : workers) {
-            worker.acknowledgeManually(job -> {});
-            subscribe(worker, filterOf("a"), QoS.AT_LEAST_ONCE);
-            IntStream.range(0, 2)
-                    .forEach(i -> worker.publish(new Published("a", worker.id() + i, QoS.AT_LEAST_ONCE, false, size)));
-            settle();
-        }
+        fill("b", 0);
+        List<SimClient> workers = IntStream.range(0, 3)
+                .mapToObj(i -> busyWorker(new SimClient(cluster, "worker" + i, true), filterOf("a")))
+                .toList();
+        workers.forEach(worker -> publishAll(worker, "b", 2, DrainReserve.MAX_BYTES / 4));
 
-        assertThat(workers).flatMap(SimClient::acknowledged).hasSize(4);
+        assertThat(workers).allMatch(SimClient::isConnected).flatMap(SimClient::acknowledged).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+    void aQueueThatOnlyGrowsStopsAtTheQuotaAndItsWorkerIsNotHeld(int nodes, boolean isMqtt5) {
+        start(nodes);
+        int quota = 32 * LARGE;
+        cluster.nodes().forEach(node -> node.setQuota(quota));
+        fill("a", 0);
+        SimClient worker = new SimClient(cluster, "worker", true);
+        busyWorker(isMqtt5 ? worker.withMqtt5(4) : worker, filterOf("a"));
+
+        assertThat(publishAll(worker, "a", 50, LARGE)).isBetween(28, (quota + DrainReserve.MAX_BYTES) / LARGE);
+        assertThat(isMqtt5 ? worker.isQuiet() : !worker.isConnected()).isTrue();
     }
 
     @ParameterizedTest

@@ -1,0 +1,36 @@
+package org.rmqtt.core.broker;
+
+import java.util.List;
+import java.util.Optional;
+import org.rmqtt.api.broker.SpaceOwner;
+import org.rmqtt.api.operation.AlarmSource.Condition;
+import org.rmqtt.core.routing.DrainReserve;
+import org.rmqtt.core.routing.FullSessions;
+import org.rmqtt.state.InnerIds;
+
+/** The alarms for full queues that the consumers on this node have filled beyond their limits. Any thread. */
+final class ExceededQueues {
+    private static final int MAX_ALARMS = 20;
+
+    private ExceededQueues() {}
+
+    static List<Condition> conditions(FullSessions full) {
+        return full.clients().stream()
+                .filter(clientId -> full.reserveOf(clientId).anyMatch(DrainReserve::isUsed))
+                .sorted()
+                .limit(MAX_ALARMS)
+                .map(ExceededQueues::condition)
+                .distinct()
+                .toList();
+    }
+
+    private static Condition condition(String clientId) {
+        Optional<String> workQueue = InnerIds.workQueue(clientId);
+        SpaceOwner client = new SpaceOwner(SpaceOwner.Data.SESSIONS, SpaceOwner.Type.CLIENT, clientId);
+        return new Condition(
+                "queue",
+                workQueue.orElse(clientId),
+                workQueue.map(name -> "queue " + name).orElse("the queue of " + SpaceMonitor.describe(client))
+                        + " exceeds its limit: consumers publish to it while it is full, and pausing them would be a deadlock");
+    }
+}
