@@ -18,6 +18,7 @@ metadata:
   name: rmqtt
 data:
   rmqtt.toml: |
+    mqtt.store_full.session_expiry_interval = "2h"
     listener.tcp.external.addr = "0.0.0.0:1883"
     listener.tcp.external.allow_anonymous = true
     listener.tcp.external.max_inflight = 64

@@ -20,6 +20,10 @@ data:
   rmqtt.toml: |
     http.laddr = "0.0.0.0:6060"
     plugins.default_startups = {{ keys $plugins | sortAlpha | toJson }}
+    {{- /* TOML does not allow a table header for a table that a dotted key has defined. */}}
+    {{- if not (regexMatch "(?m)^[^#\\n]*\\bstore_full\\b|^\\s*\\[\\s*mqtt\\s*\\]" (default "" .Values.config)) }}
+    mqtt.store_full.session_expiry_interval = "2h"
+    {{- end }}
     {{- range $kind, $port := $listeners }}
     listener.{{ $kind }}.external.addr = "0.0.0.0:{{ $port }}"
     listener.{{ $kind }}.external.allow_anonymous = {{ $.Values.allowAnonymous }}
@@ -29,7 +33,7 @@ data:
     {{- if not (regexMatch "(?m)^[^#\\n]*message_retry_interval" (default "" $.Values.config)) }}
     listener.{{ $kind }}.external.message_retry_interval = "0"
     {{- end }}
-    {{- if not (regexMatch "(?m)^[^#\\n]*\\bsession_expiry_interval" (default "" $.Values.config)) }}
+    {{- if not (regexMatch "(?m)^[^#\\n]*\\bsession_expiry_interval" (default "" $.Values.config | replace "store_full.session_expiry_interval" "")) }}
     listener.{{ $kind }}.external.session_expiry_interval = "14d"
     {{- end }}
     {{- end }}

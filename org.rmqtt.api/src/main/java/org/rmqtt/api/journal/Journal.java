@@ -95,6 +95,16 @@ public interface Journal {
         return 0;
     }
 
+    /** What {@link #limitBytes} would be if no other files used the disk. It must be as quick; any thread. */
+    default long quotaBytes() {
+        return limitBytes();
+    }
+
+    /** About how much of {@link #usedBytes} is dropped records that compaction can free. It is not called on an event loop. */
+    default long reclaimableBytes() {
+        return 0;
+    }
+
     /** Forgets every record, those not written yet included. */
     void clear();
 }

@@ -108,6 +108,7 @@ public final class Broker implements AutoCloseable {
     private final Passage passage = new Passage();
     private final StateMeter stateMeter = new StateMeter(this);
     private final SpaceMonitor space;
+    private final SessionEviction eviction;
     private volatile boolean hasBegun;
     private volatile boolean closed;
 
@@ -193,6 +194,7 @@ public final class Broker implements AutoCloseable {
         limits.findWithdrawalWith(cluster::isWithdrawn);
         space = new SpaceMonitor(this);
         memory.setSpace(space);
+        eviction = new SessionEviction(this);
         limits.findSessionsWith(clientId -> routing.current().hasClient(clientId));
         loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
         connections.forEach(LoopConnections::start);
@@ -237,6 +239,7 @@ public final class Broker implements AutoCloseable {
         if (!closed) {
             stateMeter.sample();
             space.tick();
+            eviction.tick();
             SessionViews.reviewLimits(routing().full().clients().stream()
                     .map(registry::get)
                     .filter(Objects::nonNull)
@@ -247,6 +250,10 @@ public final class Broker implements AutoCloseable {
 
     SpaceMonitor space() {
         return space;
+    }
+
+    SessionEviction eviction() {
+        return eviction;
     }
 
     StateMeter stateMeter() {

@@ -82,6 +82,16 @@ public final class MqttComponent {
         @Takes(words = {"drop_oldest", "reject"})
         String mqueue__when__full() default "drop_oldest";
 
+        /** Which sessions a full store evicts. */
+        @AttributeDefinition(
+                name = "Session expiry in a full store",
+                description =
+                        "While the journal or the memory for client state is more than 85 % full, the sessions that have"
+                                + " been offline longest expire early, but none that has been offline for less than this."
+                                + " 0 turns this off.")
+        @Takes(value = Takes.Form.DURATION, from = "0s", to = "3650d")
+        String store__full_session__expiry__interval() default "0";
+
         /** How large a will. */
         @AttributeDefinition(
                 name = "Maximum will size",
@@ -132,6 +142,7 @@ public final class MqttComponent {
             broker.registry().setStoresQos0(config.mqueue__store__qos0());
             broker.registry()
                     .setWhenFull(WhenFull.valueOf(config.mqueue__when__full().toUpperCase(Locale.ROOT)));
+            broker.eviction().setMinOffline(ConfigValues.parseDuration(config.store__full_session__expiry__interval()));
             broker.limits().setMaxWillBytes((int) ConfigValues.parseSize(config.max__will__size()));
         } catch (IllegalArgumentException e) {
             LOG.error("Invalid MQTT limits; the previous settings remain in effect: {}", e.getMessage());

@@ -147,6 +147,16 @@ public final class JournalAttachment implements Journal {
     }
 
     @Override
+    public long quotaBytes() {
+        return journal.quotaBytes();
+    }
+
+    @Override
+    public long reclaimableBytes() {
+        return journal.reclaimableBytes();
+    }
+
+    @Override
     public long append(JournalRecord record) {
         changed();
         records.increment();

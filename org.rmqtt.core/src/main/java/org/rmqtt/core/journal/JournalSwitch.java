@@ -282,4 +282,14 @@ public final class JournalSwitch implements Journal {
     public long limitBytes() {
         return target.limitBytes();
     }
+
+    @Override
+    public long quotaBytes() {
+        return target.quotaBytes();
+    }
+
+    @Override
+    public long reclaimableBytes() {
+        return target.reclaimableBytes();
+    }
 }

@@ -119,6 +119,12 @@ public final class NodeJournal {
         return current == null ? StoreUsage.UNLIMITED : new StoreUsage(current.usedBytes(), current.limitBytes());
     }
 
+    /** Whether other files leave the journal less than a tenth of its quota, so that its content is not why it is full. */
+    public boolean isCrowdedOut() {
+        Journal current = journal;
+        return current != null && current.limitBytes() < current.quotaBytes() / 10;
+    }
+
     /** The capacity of the storages of all nodes. */
     public ClusterCapacity clusterCapacity() {
         return clusterCapacity;

@@ -18,6 +18,8 @@ public enum DropCause {
     DELAYED_LIMIT(DropReason.REFUSED, Counter.DROPPED_REFUSED),
     STORAGE_FAILURE(DropReason.STORAGE_FAILURE, Counter.DROPPED_STORAGE_FAILURE),
     SESSION_EXPIRED(DropReason.SESSION_ENDED, Counter.DROPPED_SESSION_EXPIRED),
+    /** It expired early, because a store was full. */
+    SESSION_EVICTED(DropReason.SESSION_ENDED, Counter.DROPPED_SESSION_EXPIRED),
     /** By a clean start, or by a newer session of the same client id. */
     SESSION_REPLACED(DropReason.SESSION_ENDED, Counter.DROPPED_SESSION_ENDED),
     /** Together with its connection. */
@@ -76,6 +78,8 @@ public enum DropCause {
             case DELAYED_LIMIT -> "mqtt.delayed_publish_max, mqtt.max_memory_percent";
             case SESSION_EXPIRED ->
                 "session_expiry_interval (MQTT 3), Session Expiry Interval, max_session_expiry_interval";
+            case SESSION_EVICTED ->
+                "mqtt.store_full.session_expiry_interval, storage.disk.max_size, mqtt.max_state_percent";
             case SESSION_REPLACED -> "Clean Start, session_takeover";
             case SESSION_ENDED -> "Clean Session (MQTT 3), Session Expiry Interval";
             case REFUSED, STORAGE_FAILURE, DELETED -> "";

@@ -610,6 +610,10 @@ public final class Session extends MergingRecipient implements LocalClient {
         SessionConnection old = connection;
         connection = null;
         new OutboundContent(outbound).end(earlier == null ? null : earlier::end, () -> {
+            if (cause == DropCause.SESSION_EVICTED && !drops().tallies().containsKey(cause)) {
+                // an eviction is recorded even without messages
+                context.clientEvents().drops().addUnlogged(this, cause, 0, null);
+            }
             if (isPersistent && drops != null) {
                 context.clientEvents().drops().logEnd(this);
             }

@@ -35,6 +35,8 @@ public final class SessionReaper implements StateObserver {
                         DropCause.STORAGE_FAILURE);
             }
             case EXPIRED -> end(client, ReasonCode.SUCCESS, "the session expired", DropCause.SESSION_EXPIRED);
+            case EVICTED ->
+                end(client, ReasonCode.SUCCESS, "the session was evicted from a full store", DropCause.SESSION_EVICTED);
             case DISCONNECTED -> end(client, ReasonCode.SUCCESS, "the connection ended");
             case NODE_LEFT -> {
                 // this node goes on with its sessions in a log of its own

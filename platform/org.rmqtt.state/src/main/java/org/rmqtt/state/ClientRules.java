@@ -232,7 +232,7 @@ final class ClientRules {
     }
 
     CommandReply terminated(Command.Terminated command) {
-        end(data.clients.get(command.clientId()), Removal.TERMINATED);
+        end(data.clients.get(command.clientId()), command.isEviction() ? Removal.EVICTED : Removal.TERMINATED);
         return CommandReply.Accepted.INSTANCE;
     }
 

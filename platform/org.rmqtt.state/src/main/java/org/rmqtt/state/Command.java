@@ -209,8 +209,20 @@ public sealed interface Command {
             LastConnect lastConnect)
             implements FromNode, Timed {}
 
-    /** A session ends because an operator says so. */
-    record Terminated(NodeRef origin, String clientId, long epoch, long timeMillis) implements ForClient, Timed {}
+    /** A session ends because an operator says so, or because a full store evicts it. */
+    record Terminated(NodeRef origin, String clientId, long epoch, long timeMillis) implements ForClient, Timed {
+        /** A time in the past has no effect on the state, so earlier releases apply an eviction too, and report it as a deletion. */
+        private static final long EVICTION_TIME = -1;
+
+        /** Evicts an offline session. The epoch protects a client that has reconnected meanwhile. */
+        public static Terminated eviction(NodeRef origin, String clientId, long epoch) {
+            return new Terminated(origin, clientId, epoch, EVICTION_TIME);
+        }
+
+        boolean isEviction() {
+            return timeMillis == EVICTION_TIME;
+        }
+    }
 
     /** The expiry obligation of a session has come due. */
     record Expired(NodeRef origin, String clientId, long epoch, long timeMillis) implements ForClient, Timed {}

@@ -18,7 +18,9 @@ public interface StateObserver {
         /** Its node went on alone. */
         NODE_LEFT,
         /** The nodes that kept it never come back. */
-        LOST
+        LOST,
+        /** It was offline, and a store was full. */
+        EVICTED
     }
 
     /** How a node went. */

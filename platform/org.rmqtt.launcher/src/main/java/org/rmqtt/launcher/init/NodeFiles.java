@@ -145,6 +145,8 @@ final class NodeFiles {
                 plugins.default_startups = ["rmqtt-auth-file", "rmqtt-web-hook"%s]
                 # A client's queue drops its oldest messages at this size, so that a forgotten session cannot fill the disk.
                 mqtt.max_mqueue_bytes = "256MB"
+                # A nearly full store expires the sessions that have been offline longest, but none earlier than this.
+                mqtt.store_full.session_expiry_interval = "2h"
 
                 # Every listener has these values, unless it sets its own.
                 listener.defaults.allow_anonymous = false

@@ -38,6 +38,7 @@ class DeploymentLimitsIT {
         assertThat(SourceTree.root().resolve(deployment))
                 .content(UTF_8)
                 .contains(limits)
+                .contains("mqtt.store_full.session_expiry_interval = \"2h\"")
                 .containsPattern("rmqtt-http-api.*\\s*message_expiry_interval = \"0\"");
     }
 

@@ -108,7 +108,10 @@ class HelmIT {
     void sessionsLastTwoWeeksUnlessTheConfigurationSaysOtherwise() throws Exception {
         assertThat(run("helm template CHART")).contains("listener.tcp.external.session_expiry_interval = \"14d\"");
         assertThat(run("helm template CHART --set config=listener.tcp.external.session_expiry_interval='1d'"))
-                .containsOnlyOnce("session_expiry_interval");
+                .containsOnlyOnce("external.session_expiry_interval");
+        assertThat(run("helm template CHART --set config=mqtt.store_full.session_expiry_interval='1d'"))
+                .containsOnlyOnce("store_full")
+                .contains("listener.tcp.external.session_expiry_interval = \"14d\"");
     }
 
     @Test

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.broker.BrokerAlarms;
+import org.rmqtt.core.broker.BrokerAccess;
 import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
@@ -145,7 +145,7 @@ class ConsumeAndPublishTest extends ClusterScenario {
     }
 
     private List<String> alarms(long node) {
-        return BrokerAlarms.of(broker(node), "queue");
+        return BrokerAccess.alarms(broker(node), "queue");
     }
 
     @ParameterizedTest
@@ -189,7 +189,10 @@ class ConsumeAndPublishTest extends ClusterScenario {
                 .toList();
         workers.forEach(worker -> publishAll(worker, "b", 2, DrainReserve.MAX_BYTES / 4));
 
-        assertThat(workers).allMatch(SimClient::isConnected).flatMap(SimClient::acknowledged).hasSize(4);
+        assertThat(workers)
+                .allMatch(SimClient::isConnected)
+                .flatMap(SimClient::acknowledged)
+                .hasSize(4);
     }
 
     @ParameterizedTest

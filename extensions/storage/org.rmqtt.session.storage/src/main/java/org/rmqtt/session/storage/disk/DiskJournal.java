@@ -93,6 +93,7 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
     private volatile long freeBytes;
     private volatile long usedBytes;
     private volatile long limitBytes;
+    private volatile long quotaBytes;
 
     /** While the segments are being loaded and visited, compaction must not change them, and metrics would be partial. */
     private volatile boolean isRecovering;
@@ -236,6 +237,17 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
     @Override
     public long limitBytes() {
         return limitBytes;
+    }
+
+    @Override
+    public long quotaBytes() {
+        return quotaBytes;
+    }
+
+    @Override
+    public long reclaimableBytes() {
+        SegmentStore opened = store;
+        return opened == null ? 0 : opened.segments().reclaimableBytes();
     }
 
     @Override
@@ -535,6 +547,7 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
         long used = store.segments().bytes();
         usedBytes = used;
         limitBytes = now.limit(used, freeBytes);
+        quotaBytes = now.limit(0, totalBytes);
         String found = "";
         if (now.isUsedUp(used, !before.isEmpty())) {
             found = folder.where("") + " uses " + used + " of " + now.bytes() + " bytes";

@@ -1,0 +1,48 @@
+package org.rmqtt.core.broker;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.rmqtt.api.link.LinkGate;
+import org.rmqtt.api.operation.AlarmSource.Condition;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
+
+/** Does for scenarios what the components of this package do in a framework. */
+public final class BrokerAccess {
+    private BrokerAccess() {}
+
+    /** The texts of the {@link MessageAlarms} of one kind. */
+    public static List<String> alarms(Broker broker, String kind) {
+        return MessageAlarms.conditions(broker).stream()
+                .filter(condition -> condition.kind().equals(kind))
+                .map(Condition::text)
+                .toList();
+    }
+
+    /** Lets any client connect with the id of a link. */
+    public static void admitLinks(Broker broker) {
+        broker.hooks().append(new LinkGate() {
+            @Override
+            public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
+                return Optional.empty();
+            }
+
+            @Override
+            public ClientLimits limits(ClientInfo client) {
+                return ClientLimits.NONE;
+            }
+        });
+    }
+
+    /** Sets {@code mqtt.delayed_publish_max}; further messages are refused. */
+    public static void setMaxDelayed(Broker broker, int messages) {
+        broker.delayed().configure(messages, false);
+    }
+
+    /** Sets {@code mqtt.store_full.session_expiry_interval}. */
+    public static void setEvictionAge(Broker broker, Duration age) {
+        broker.eviction().setMinOffline(age);
+    }
+}
