@@ -42,10 +42,12 @@ public final class DelayedInbox implements DelayedMessages.Adopter {
             remember(record, message);
         }
         session.inbox().whenCommitted(() -> {
-            if (record != 0 && !session.isEnded()) {
+            boolean isCommitted = !session.isEnded();
+            // first, so that the message never counts twice against mqtt.delayed_publish_max
+            done.accept(isCommitted);
+            if (record != 0 && isCommitted) {
                 timers().adopt(message, dueMillis, record, this);
             }
-            done.accept(!session.isEnded());
         });
     }
 

@@ -17,6 +17,7 @@ import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.SpaceView.Store;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.broker.BrokerAccess;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
@@ -376,6 +377,17 @@ class SpaceTest extends BroadcastScenario {
         expect(reader, "m" + delayed);
         cluster.scheduler().runFor(60_000);
         expect(reader, "m" + delayed, "m0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aLonePublisherSchedulesExactlyTheMaximumOfDelayedMessages(int nodes) {
+        start(nodes);
+        settle();
+        BrokerAccess.setMaxDelayed(broker(nodes), 100);
+        SimClient planner = publisher("planner", nodes);
+        assertThat(untilRefused(i -> accepts(planner, "$delayed/3600/due", false, 0)))
+                .isEqualTo(100);
     }
 
     @Test
