@@ -3,6 +3,7 @@ package org.rmqtt.core.broker;
 import java.util.List;
 import java.util.Optional;
 import org.rmqtt.api.broker.SpaceOwner;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.core.routing.FullSessions;
@@ -28,7 +29,7 @@ final class ExceededQueues {
         Optional<String> workQueue = InnerIds.workQueue(clientId);
         SpaceOwner client = new SpaceOwner(SpaceOwner.Data.SESSIONS, SpaceOwner.Type.CLIENT, clientId);
         return new Condition(
-                "queue",
+                AlarmKind.QUEUE,
                 workQueue.orElse(clientId),
                 workQueue.map(name -> "queue " + name).orElse("the queue of " + SpaceMonitor.describe(client))
                         + " exceeds its limit: consumers publish to it while it is full, and pausing them would be a deadlock");

@@ -17,8 +17,11 @@ import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.SpaceView.Share;
 import org.rmqtt.api.broker.SpaceView.Store;
+import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
+import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.capacity.StoreUsage;
 import org.rmqtt.core.limits.space.Owners;
@@ -152,21 +155,32 @@ final class SpaceMonitor implements SpaceGuard {
         for (Store store : Store.values()) {
             StoreUsage usage = usage(store);
             if (usage.isNearReserve()) {
-                String owners = shares(store)
-                        .filter(share -> percent(share.bytes(), usage) > 0)
-                        .sorted(Comparator.comparing(share -> !share.isLarge()))
-                        .limit(OWNERS_IN_ALARM)
-                        .map(share -> describe(share, usage))
-                        .collect(Collectors.joining(", "));
-                found.add(new Condition(
-                        AlarmKind.SPACE,
-                        word(store),
-                        title(store) + " is " + percent(usage.used(), usage) + "% full"
-                                + (owners.isEmpty() ? "" : ". Largest owners: " + owners)
-                                + ". Above 90%, an owner of more than 10% gets no more"));
+                found.add(new Condition(AlarmKind.SPACE, word(store), alarmText(store, usage)));
             }
         }
         return found;
+    }
+
+    private String alarmText(Store store, StoreUsage usage) {
+        String text = title(store) + " is " + percent(usage.used(), usage) + "% full";
+        NodeJournal node = broker.nodeDelivery().journal();
+        JournalAttachment journal = node.current();
+        if (store == Store.JOURNAL && journal != null && journal.limitBytes() < journal.quotaBytes() / 10 * 9) {
+            TimedStore disk = journal.backend().timed();
+            text += " because other files fill " + (disk == null ? "its disk" : "the disk of " + disk.location())
+                    + ": it uses " + usage.used() + " of its " + journal.quotaBytes() + " bytes. Free disk space";
+            if (node.isCrowdedOut()) {
+                return text;
+            }
+        }
+        String owners = shares(store)
+                .filter(share -> percent(share.bytes(), usage) > 0)
+                .sorted(Comparator.comparing(share -> !share.isLarge()))
+                .limit(OWNERS_IN_ALARM)
+                .map(share -> describe(share, usage))
+                .collect(Collectors.joining(", "));
+        return text + (owners.isEmpty() ? "" : ". Largest owners: " + owners)
+                + ". Above 90%, an owner of more than 10% gets no more";
     }
 
     private static String title(Store store) {

@@ -149,6 +149,33 @@ class SpaceTest extends BroadcastScenario {
     }
 
     @Test
+    void theAlarmBlamesTheDiskAndNoClientWhenAnotherProgramFillsIt() {
+        start(1);
+        limitJournals();
+        offline("laptop", "camera", 1);
+        SimClient camera = publisher("camera", 1);
+        accepts(camera, "camera", false, SIZE);
+        cluster.node(1).disk().limitFreeSpace(SIZE);
+        until("the disk is full", cluster.node(1)::isStorageFull);
+        view(1, Store.JOURNAL);
+        assertThat(BrokerAccess.alarms(broker(1), "space"))
+                .singleElement()
+                .asString()
+                .contains("other files fill the disk of")
+                .doesNotContain("laptop");
+
+        cluster.node(1).disk().limitFreeSpace(Long.MAX_VALUE);
+        until("the alarm ends", () -> BrokerAccess.alarms(broker(1), "space").isEmpty());
+        untilRefused(i -> accepts(camera, "camera", false, SIZE));
+        view(1, Store.JOURNAL);
+        assertThat(BrokerAccess.alarms(broker(1), "space"))
+                .singleElement()
+                .asString()
+                .contains("laptop")
+                .doesNotContain("other files");
+    }
+
+    @Test
     void aLargeQueueStaysClosedAfterARestartUntilItIsDeleted() {
         start(1);
         limitJournals();
