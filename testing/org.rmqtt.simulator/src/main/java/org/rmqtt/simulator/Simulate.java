@@ -57,6 +57,11 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--zones", description = "Destroys whole zones of six nodes, instead of injecting the fault kinds.")
     private boolean losesZones;
 
+    @Option(
+            names = "--parties",
+            description = "Runs one well-behaved party without faults, and fails if a guard acts against it.")
+    private boolean runsParties;
+
     @Option(names = "--stop-after", paramLabel = "N", description = "Stops after N failed runs.")
     private int maxFailures = Integer.MAX_VALUE;
 
@@ -95,7 +100,9 @@ public final class Simulate implements Callable<Integer> {
             out.println("At least one run and one fault kind are required.");
             return CommandLine.ExitCode.USAGE;
         }
-        out.println("Fault kinds: " + kinds + "; off: " + EnumSet.complementOf(EnumSet.copyOf(kinds)));
+        if (!runsParties) {
+            out.println("Fault kinds: " + kinds + "; off: " + EnumSet.complementOf(EnumSet.copyOf(kinds)));
+        }
         Map<String, Integer> reached = new TreeMap<>();
         long hash = 0;
         long deliveries = 0;
@@ -123,6 +130,10 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private Simulation.Result simulate(long oneSeed, Set<FaultKind> kinds, Set<Integer> omitted, boolean narrates) {
+        if (runsParties) {
+            PartySimulation simulation = new PartySimulation(oneSeed);
+            return (narrates ? simulation.narrateTo(out::println) : simulation).run();
+        }
         if (losesZones) {
             ZoneSimulation simulation = new ZoneSimulation(oneSeed);
             return (narrates ? simulation.narrateTo(out::println) : simulation).run();
@@ -144,12 +155,15 @@ public final class Simulate implements Callable<Integer> {
             }
         }
         out.println("Seed " + failedSeed + " failed: " + result.failure().getMessage());
-        out.println("  replay with %d of %d faults: run/simulate --seed %d%s%s%s%s --verbose"
+        out.println("  replay%s: run/simulate --seed %d%s%s%s%s --verbose"
                 .formatted(
-                        result.faults() - needless.size(),
-                        result.faults(),
+                        runsParties
+                                ? ""
+                                : " with %d of %d faults".formatted(result.faults() - needless.size(), result.faults()),
                         failedSeed,
-                        (runsQueues ? " --queues" : "") + (losesZones ? " --zones" : ""),
+                        (runsQueues ? " --queues" : "")
+                                + (losesZones ? " --zones" : "")
+                                + (runsParties ? " --parties" : ""),
                         option("--with", with),
                         option("--without", without),
                         option("--skip", needless)));

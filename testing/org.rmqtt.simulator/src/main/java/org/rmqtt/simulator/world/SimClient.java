@@ -78,6 +78,8 @@ public final class SimClient {
     private long sessionExpirySeconds = LONG_SESSION_EXPIRY;
     private long willDelaySeconds;
     private int maxQueued = LONG_QUEUE;
+    private int maxInflight = 16;
+    private Duration messageExpiry = Duration.ofMinutes(5);
     private Duration retryInterval = Duration.ofSeconds(20);
     private Pace pace = Pace.UNLIMITED;
     private long slowFromMillis = NEVER;
@@ -251,6 +253,12 @@ public final class SimClient {
         return this;
     }
 
+    /** Sets how many of its messages may be unacknowledged. */
+    public SimClient withPublishWindow(int messages) {
+        publishWindow = messages;
+        return this;
+    }
+
     /** Replaces the random upper bound of its network latency. */
     public SimClient withLatency(int micros) {
         latencyMicros = micros;
@@ -291,6 +299,26 @@ public final class SimClient {
     /** How many messages its session may queue. */
     public int maxQueued() {
         return maxQueued;
+    }
+
+    /** Sets {@code max_inflight} of its listener. */
+    public SimClient withMaxInflight(int messages) {
+        maxInflight = messages;
+        return this;
+    }
+
+    int maxInflight() {
+        return maxInflight;
+    }
+
+    /** Sets {@code message_expiry_interval} of its listener. */
+    public SimClient withMessageExpiry(Duration interval) {
+        messageExpiry = interval;
+        return this;
+    }
+
+    Duration messageExpiry() {
+        return messageExpiry;
     }
 
     /** Whether a workload can fill its queue. */

@@ -67,7 +67,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
     private record Incoming(MqttPacket packet, Runnable whenRead) {}
 
     SimConnection(SimCluster cluster, SimClient client, SimProcess process, SimLoop loop) {
-        this.info = listener(client.maxQueued(), client.retryInterval());
+        this.info = listener(client);
         this.lastReadNanos = process.nanoTime();
         this.cluster = cluster;
         this.client = client;
@@ -92,8 +92,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
         downlink.send(0, false, delayMillis -> toClient.send(() -> client.onClosed(this)));
     }
 
-    /** Only messages with an expiry interval expire. */
-    private static ConnectionInfo listener(int maxQueued, Duration retryInterval) {
+    private static ConnectionInfo listener(SimClient client) {
         return new ConnectionInfo(
                 "tcp.simulated",
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883),
@@ -102,9 +101,14 @@ final class SimConnection implements Connection, HeldPacketObserver {
                 new ConnectionPolicy(
                         new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
                         ConnectionPolicy.DEFAULT.keepAlive(),
-                        new ConnectionPolicy.Delivery(16, maxQueued, 0, Duration.ofSeconds(1), retryInterval),
+                        new ConnectionPolicy.Delivery(
+                                client.maxInflight(),
+                                client.maxQueued(),
+                                0,
+                                Duration.ofSeconds(1),
+                                client.retryInterval()),
                         ConnectionPolicy.DEFAULT.limits(),
-                        new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ofMinutes(5))));
+                        new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, client.messageExpiry())));
     }
 
     void open(ConnectionGate gate) {
