@@ -6,7 +6,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 
 # A change to one of these affects every module.
-BUILD_SETTINGS = ("pom.xml", "bnd.bnd", "mvnw", ".mvn/", "cnf/pom.xml", "cnf/ext/")
+SHARED_BY_ALL = ("pom.xml", "bnd.bnd", "mvnw", ".mvn/", "cnf/pom.xml", "cnf/ext/", "cnf/formats/")
 
 # Directories outside a module that the module packages or tests.
 READ_BY = {"config/": "run", "cnf/licenses/": "run"}
@@ -32,7 +32,7 @@ def containing(files: list[str]) -> set[str]:
 
 def affected_by(files: list[str]) -> set[str]:
     """The modules with these files, and all that depend on them."""
-    if any(file.startswith(BUILD_SETTINGS) for file in files):
+    if any(file.startswith(SHARED_BY_ALL) for file in files):
         return set(ALL)
     by_artifact = {texts(module, "artifactId")[0]: module for module in ALL}
     inherited = texts(".", "dependencies/dependency/artifactId")

@@ -188,7 +188,9 @@ class ProductionChecklistTest {
         files.remove("rmqtt-cluster-raft");
         assertThat(items())
                 .filteredOn(item -> item.status() == ChecklistItem.Status.SKIPPED)
-                .hasSize(6);
+                .extracting(ChecklistItem::title)
+                .contains("Secure both inter-node ports", "Synchronize the clocks")
+                .doesNotContain("Refuse anonymous clients", "Size the heap");
     }
 
     @ParameterizedTest
