@@ -12,6 +12,9 @@ SUITES = {"unit": "surefire-reports", "end to end": "failsafe-reports", "in fram
 DETAILED_FAILURES = 5
 DETAIL_LINES = 40
 
+# File times come from a coarse clock.
+CLOCK_TICK_SECONDS = 0.02
+
 
 def files(directory: str) -> list[Path]:
     return [file for module in modules.ALL for file in (modules.ROOT / module / "target" / directory).rglob("TEST-*.xml")]
@@ -48,7 +51,7 @@ def summarize(since: float, failed_jobs: list[str], needs_all_suites: bool) -> i
     problems = []
     totals = []
     for suite, directory in SUITES.items():
-        results = [result for file in files(directory) if file.stat().st_mtime >= since for result in cases(file)]
+        results = [result for file in files(directory) if file.stat().st_mtime >= since - CLOCK_TICK_SECONDS for result in cases(file)]
         failed = [(case, failure) for case, failure in results if failure is not None]
         ignored = sum(case.find("skipped") is not None for case, _ in results)
         succeeded = len(results) - len(failed) - ignored
