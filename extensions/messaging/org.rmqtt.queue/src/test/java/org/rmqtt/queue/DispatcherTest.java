@@ -19,6 +19,8 @@ import org.rmqtt.test.support.Seeds;
 class DispatcherTest {
     private static final List<Kind> CAPABLE =
             List.of(Kind.HEALTHY, Kind.SLOW, Kind.FLAKY, Kind.RATE_LIMITED, Kind.SHORT_LIVED);
+    private static final List<Kind> FAIL_GOOD_MESSAGES =
+            List.of(Kind.FLAKY, Kind.RATE_LIMITED, Kind.SHORT_LIVED, Kind.BROKEN);
 
     private static ModelQueue withBacklog(int bad, int good) {
         ModelQueue queue = new ModelQueue(new SplittableRandom(Seeds.first()), Map.of());
@@ -267,6 +269,9 @@ class DispatcherTest {
             long deadline = work + (queue.definition.isOrdered() ? blocked : 0);
             assertThat(queue.items).as(name).allMatch(item -> item.isFinished);
             assertThat(queue.good()).as(name).allMatch(item -> item.finishedSeconds <= deadline && item.attempts < 60);
+            if (queue.consumers.stream().noneMatch(consumer -> FAIL_GOOD_MESSAGES.contains(consumer.kind))) {
+                assertThat(queue.good()).as(name).noneMatch(item -> item.isDeadLetter);
+            }
             good.addAll(queue.good());
         }
 
