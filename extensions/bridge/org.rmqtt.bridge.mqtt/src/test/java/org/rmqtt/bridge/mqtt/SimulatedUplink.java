@@ -131,6 +131,21 @@ final class SimulatedUplink {
         closeAt = Long.MAX_VALUE;
         far = server.accept();
         near = new EmbeddedChannel() {
+            private boolean isRunningTasks;
+
+            /** Unlike a real event loop, this class would run the next task inside each write of the current one. */
+            @Override
+            public void runPendingTasks() {
+                if (!isRunningTasks) {
+                    isRunningTasks = true;
+                    try {
+                        super.runPendingTasks();
+                    } finally {
+                        isRunningTasks = false;
+                    }
+                }
+            }
+
             @Override
             protected SocketAddress remoteAddress0() {
                 return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883);
