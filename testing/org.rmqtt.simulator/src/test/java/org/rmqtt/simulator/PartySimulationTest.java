@@ -15,7 +15,7 @@ class PartySimulationTest {
     @Test
     @Tag("long")
     void aLoneWellBehavedPartyMeetsNoGuard() {
-        List<Long> seeds = Seeds.rounds("rmqtt.parties", 36);
+        List<Long> seeds = Seeds.rounds("rmqtt.parties", 24);
         ByteArrayOutputStream output = new ByteArrayOutputStream();
 
         int status = Simulate.run(

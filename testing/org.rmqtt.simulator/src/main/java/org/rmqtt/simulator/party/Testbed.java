@@ -52,6 +52,7 @@ public final class Testbed {
     private @Nullable SimQueues queues;
     private int unsubmitted;
     private int deliveryWindow;
+    private int orderedKeys;
     private boolean isOrdered = true;
 
     /** Draws the deployment and the clients. No node runs yet. */
@@ -95,9 +96,10 @@ public final class Testbed {
     }
 
     /** The consumers read a work queue. Call it before {@link #start}. */
-    void useQueue(SimQueues plugin, boolean hasOrder) {
+    void useQueue(SimQueues plugin, boolean hasOrder, int keys) {
         queues = plugin;
         isOrdered = hasOrder;
+        orderedKeys = hasOrder ? keys : 0;
         // with few keys, each message waits for the acknowledgement of its predecessor
         deliveryWindow = hasOrder ? 1 : deliveryWindow;
     }
@@ -298,15 +300,16 @@ public final class Testbed {
         return 2 * (consumerProfile.roundTripMillis() + deployment.commitMillis());
     }
 
-    /** The wait that the party explains for a message that is next: two windows of other messages, and the disk. */
+    /** The wait that the party explains for a message that is next: two windows, a turn of each ordered key, and the disk. */
     private long allowanceMillis() {
         int largest = ledger.messages().stream()
                 .mapToInt(message -> message.content.length())
                 .max()
                 .orElse(0);
-        int window = Math.min(consumerProfile.receiveWindow(), ledger.messages().size());
+        int messages = ledger.messages().size();
+        int others = 2 * Math.min(consumerProfile.receiveWindow(), messages) + Math.min(orderedKeys, messages);
         return TIMER_MILLIS
-                + (long) (2 * window * consumerProfile.serviceMillis(largest) + 4 * exchangeMillis())
+                + (long) (others * consumerProfile.serviceMillis(largest) + 4 * exchangeMillis())
                 + diskMillis();
     }
 

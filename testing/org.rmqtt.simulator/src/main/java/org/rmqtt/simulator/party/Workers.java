@@ -135,7 +135,7 @@ final class Workers {
                 new TreeMap<>(Map.of("queues.0.name", "jobs", "queues.0.topic_filter", "jobs/#"));
         settings.forEach((key, value) -> properties.put("queues.0." + key, value));
         SimQueues queues = new SimQueues(testbed.cluster(), properties);
-        testbed.useQueue(queues, isOrdered);
+        testbed.useQueue(queues, isOrdered, keys);
         testbed.start();
         testbed.cluster()
                 .await("the queue has a dispatcher", () -> queues.dispatcher().isPresent());
