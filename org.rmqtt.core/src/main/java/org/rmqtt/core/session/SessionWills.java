@@ -84,6 +84,7 @@ public final class SessionWills implements WillPublisher {
                 ? DelayedMessages.Outcome.PUBLISH_NOW
                 : BrokerMessages.delay(context, message, delayed.seconds(), null, accepted);
         if (outcome == DelayedMessages.Outcome.REFUSED) {
+            context.clientEvents().dropped(session, message, DropCause.DELAYED_LIMIT);
             loop().execute(accepted);
         }
         if (outcome != DelayedMessages.Outcome.PUBLISH_NOW) {

@@ -72,6 +72,7 @@ public final class SimClient {
     private final List<Integer> subAcks = new ArrayList<>();
     private final List<Visit> visits = new ArrayList<>();
     private QoS willQos;
+    private String willPrefix = "will/";
     private int lastPacketId;
     private MqttVersion version = MqttVersion.V3_1_1;
     private int receiveMaximum;
@@ -244,6 +245,12 @@ public final class SimClient {
     /** Each connection has a will for the topic {@code will/<id>}, with the text of {@link #willText}. */
     public SimClient withWill(QoS qos) {
         willQos = qos;
+        return this;
+    }
+
+    /** Replaces {@code will/} in that topic. */
+    public SimClient withWillPrefix(String prefix) {
+        willPrefix = prefix;
         return this;
     }
 
@@ -464,7 +471,7 @@ public final class SimClient {
             Will will = willQos == null
                     ? null
                     : new Will(
-                            "will/" + id,
+                            willPrefix + id,
                             willText(visits.size()).getBytes(StandardCharsets.UTF_8),
                             willQos,
                             false,

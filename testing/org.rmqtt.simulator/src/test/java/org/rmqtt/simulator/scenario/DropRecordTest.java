@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.broker.BrokerAccess;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 
@@ -66,6 +67,23 @@ class DropRecordTest extends ClusterScenario {
         cluster.start();
         settle();
         assertThat(drops()).containsExactly("3 session expired");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void soDoesAWillBeyondTheLimitOfDelayedMessages(boolean isClean) {
+        create(1, SimCluster.Settings.of(1)).start();
+        BrokerAccess.setMaxDelayed(broker(1), 1);
+        publish(clean("scheduler", 1), "$delayed/600/t", "command");
+        SimClient pump = new SimClient(cluster, "pump", isClean)
+                .withWill(QoS.AT_LEAST_ONCE)
+                .withWillPrefix("$delayed/1/will/");
+        connect(pump, 1);
+
+        pump.close();
+        settle();
+
+        assertThat(drops()).containsExactly("1 delayed limit");
     }
 
     @Test
