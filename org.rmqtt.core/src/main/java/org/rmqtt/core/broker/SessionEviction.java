@@ -44,6 +44,9 @@ final class SessionEviction {
     /** After a round that has scanned all sessions in vain. */
     private static final long IDLE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** No client could connect while the node was down, so all get this long to return. */
+    private static final long RETURN_MILLIS = TimeUnit.MINUTES.toMillis(5);
+
     private static final Comparator<Candidate> OLDEST_FIRST =
             Comparator.comparingLong(Candidate::offlineSinceMillis).thenComparing(Candidate::clientId);
 
@@ -52,11 +55,15 @@ final class SessionEviction {
     private volatile boolean isRunning;
     private volatile long nextNanos;
 
+    /** Confined to the loop that ticks. */
+    private long startedNanos;
+
     private record Candidate(String clientId, long offlineSinceMillis) {}
 
     SessionEviction(Broker broker) {
         this.broker = broker;
         this.nextNanos = broker.env().nanoTime();
+        this.startedNanos = nextNanos;
     }
 
     /** Sets how long a session must have been offline; zero evicts none. */
@@ -66,10 +73,14 @@ final class SessionEviction {
 
     /** Once a second, on one loop. */
     void tick() {
+        long now = broker.env().nanoTime();
+        if (broker.isStarting()) {
+            startedNanos = now;
+        }
         if (minOfflineMillis == 0
                 || isRunning
-                || broker.env().nanoTime() - nextNanos < 0
-                || broker.journal().isRecovering()
+                || now - nextNanos < 0
+                || TimeUnit.NANOSECONDS.toMillis(now - startedNanos) < Math.min(minOfflineMillis, RETURN_MILLIS)
                 || !(isJournalFull() || stateUsage().isNearReserve())) {
             return;
         }

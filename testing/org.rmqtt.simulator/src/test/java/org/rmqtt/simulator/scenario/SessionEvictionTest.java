@@ -134,6 +134,20 @@ class SessionEvictionTest extends ClusterScenario {
     }
 
     @Test
+    void clientsHaveTimeToReturnAfterAnOutage() {
+        start(1, Duration.ZERO);
+        loadPages(200, false);
+        terminate(1);
+        cluster.scheduler().runFor(10 * AGE.toMillis());
+        cluster.start();
+        BrokerAccess.setEvictionAge(broker(1), AGE);
+
+        cluster.scheduler().runFor(AGE.toMillis() / 2);
+        assertThat(exists("page0")).isTrue();
+        until("the oldest session is evicted", () -> !drops("page0").isEmpty());
+    }
+
+    @Test
     void aDiskThatAnotherProgramFillsEvictsNothing() {
         start(1, AGE);
         loadPages(3, false);
