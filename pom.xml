@@ -75,6 +75,7 @@
     <module>org.rmqtt.cluster.grpc</module>
     <module>org.rmqtt.cluster.raft</module>
     <module>extensions/operations/org.rmqtt.mosquitto</module>
+    <module>platform/org.rmqtt.tools</module>
     <module>run</module>
     <module>sdk/org.rmqtt.embedded</module>
     <module>sdk/org.rmqtt.embedded.plugins</module>

@@ -65,8 +65,9 @@
 
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
 
-    <!-- a tool of the launcher, and no bundle of the server -->
+    <!-- tools of the launcher, and no bundles of the server -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.mosquitto</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.tools</artifactId><version>${project.version}</version><scope>test</scope></dependency>
 
     <!-- programs that this build runs -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.packaging</artifactId><version>${project.version}</version><scope>test</scope></dependency>
@@ -269,6 +270,7 @@
                   <zipfileset dir="${project.build.directory}/export/rmqtt" includes="*.jar" prefix="bundles"/>
                   <zipfileset dir="${project.build.directory}/natives" prefix="bundles"/>
                   <zipfileset file="${project.basedir}/../extensions/operations/org.rmqtt.mosquitto/target/org.rmqtt.mosquitto-${project.version}.jar" fullpath="bundles/mosquitto-import.jar"/>
+                  <zipfileset file="${project.basedir}/../platform/org.rmqtt.tools/target/org.rmqtt.tools-${project.version}.jar" fullpath="bundles/tools.jar"/>
                   <zipfileset file="${project.build.directory}/index" fullpath="bundles/index"/>
                 </jar>
               </target>

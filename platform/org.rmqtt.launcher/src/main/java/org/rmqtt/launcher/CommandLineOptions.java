@@ -80,7 +80,7 @@ record CommandLineOptions(
             return StoreCommands.request(result);
         }
         if (parent != null && parent.name().equals("cert")) {
-            return new CertRequest(result);
+            return SetupRequest.of("cert " + name, result);
         }
         return switch (name) {
             case "rmqttd" -> null;
@@ -100,9 +100,9 @@ record CommandLineOptions(
                         List.of(result.matchedPositionalValue(0, new String[0])),
                         (result.hasMatchedOption("--json") ? "--json " : "")
                                 + (result.hasMatchedOption("--local") ? "--local " : ""));
-            case "passwd" -> PasswdRequest.of(result);
+            case "passwd" -> SetupCommands.passwdRequest(result);
             case "new-plugin" -> NewPluginRequest.of(result);
-            case "init" -> new InitRequest(result);
+            case "init" -> SetupRequest.of(name, result);
             case "import" -> ImportRequest.of(result);
             case "stop" -> new StopRequest();
             case "recover" -> new ClusterRequest(name, "");
@@ -188,13 +188,13 @@ record CommandLineOptions(
                         .description("Also warns of each key or value that an earlier release does not accept.")
                         .build());
         addStart(check);
-        spec.addSubcommand("cert", CertRequest.spec());
+        spec.addSubcommand("cert", SetupCommands.cert());
         spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());
         spec.addSubcommand("import", ImportRequest.spec());
-        spec.addSubcommand("init", InitRequest.spec());
+        spec.addSubcommand("init", SetupCommands.init());
         spec.addSubcommand("new-plugin", NewPluginRequest.spec());
-        spec.addSubcommand("passwd", PasswdRequest.spec());
+        spec.addSubcommand("passwd", SetupCommands.passwd());
         spec.addSubcommand("shell", shell());
         spec.addSubcommand(
                 "stop", command("stop", "Shuts a running node down gracefully, and waits until it has exited."));

@@ -39,7 +39,10 @@ record Build(String name, Path home, List<String> launcher) {
 
     /** Whether it has {@code rmqttd init} and {@code listener.defaults}. */
     boolean hasInit() {
-        return Files.isDirectory(home.resolve("platform/org.rmqtt.launcher/src/main/java/org/rmqtt/launcher/init"));
+        return Stream.of(
+                        "platform/org.rmqtt.tools", "platform/org.rmqtt.launcher/src/main/java/org/rmqtt/launcher/init")
+                .map(home::resolve)
+                .anyMatch(Files::isDirectory);
     }
 
     String[] command(String... arguments) {

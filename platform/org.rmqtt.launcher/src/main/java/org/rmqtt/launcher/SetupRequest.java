@@ -1,0 +1,48 @@
+package org.rmqtt.launcher;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.rmqtt.launcher.startup.BundleClasses;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * {@code rmqttd init}, {@code cert} and {@code passwd}: runs the tool of the module {@code org.rmqtt.tools}.
+ *
+ * @param arguments the command, each option as {@code --name=value}, {@code --}, and the positional parameters
+ */
+record SetupRequest(List<String> arguments) implements ToolRequest {
+    private static final List<String> CERT_BUNDLES = List.of("org.rmqtt.api-", "org.rmqtt.support-");
+    private static final List<String> PASSWORD_BUNDLES = List.of(
+            "org.rmqtt.auth.file-",
+            "org.rmqtt.api-",
+            "org.rmqtt.support-",
+            "org.rmqtt.lib.toml-",
+            "org.rmqtt.lib.crypto-");
+
+    /** The command is {@code init}, {@code passwd}, or {@code cert} with its subcommand, such as {@code cert list}. */
+    static SetupRequest of(String command, ParseResult result) {
+        List<String> arguments = new ArrayList<>(List.of(command));
+        result.matchedOptions()
+                .forEach(option -> arguments.add(option.longestName() + "=" + option.<Object>getValue()));
+        arguments.add("--");
+        result.matchedPositionals()
+                .forEach(parameter -> arguments.add(parameter.<Object>getValue().toString()));
+        return new SetupRequest(arguments);
+    }
+
+    @Override
+    public boolean needsNode() {
+        return false;
+    }
+
+    @Override
+    public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
+        BundleClasses classes =
+                new BundleClasses(arguments.get(0).startsWith("cert") ? CERT_BUNDLES : PASSWORD_BUNDLES);
+        classes.read("tools.jar");
+        return classes.run("org.rmqtt.tools.SetupTool", arguments, out, err);
+    }
+}

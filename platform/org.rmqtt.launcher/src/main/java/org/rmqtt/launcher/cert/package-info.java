@@ -1,2 +1,0 @@
-/** {@code rmqttd cert}: manages the certificates in a directory that {@code rmqttd init} has written. */
-package org.rmqtt.launcher.cert;

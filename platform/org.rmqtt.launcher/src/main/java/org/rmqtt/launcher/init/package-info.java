@@ -1,2 +1,0 @@
-/** The files that {@code rmqttd init} writes. */
-package org.rmqtt.launcher.init;

@@ -1,0 +1,221 @@
+package org.rmqtt.tools.cert;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.X509CRL;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.rmqtt.support.lock.FolderLock;
+import org.rmqtt.tools.init.Setup;
+import org.rmqtt.tools.x509.LocalCa;
+import org.rmqtt.tools.x509.Pem;
+import org.rmqtt.tools.x509.SigningRequest;
+
+/** The commands that change a CA's directory. They lock it, and refuse a request with an {@link IllegalArgumentException}. */
+public final class CertCommands implements Closeable {
+    /** The default port of the listener for devices. */
+    public static final String DEVICE_PORT = "8884";
+
+    private static final String LOCK = "cert.lock";
+
+    private final CaDirectory directory;
+    private final LocalCa ca;
+    private final PrintStream out;
+    private final Instructions instructions;
+    private final FolderLock lock;
+
+    /** Reads the CA, and waits for another command that has the directory. */
+    public CertCommands(Path root, Path caKey, PrintStream out) throws IOException {
+        directory = new CaDirectory(root);
+        require(Files.exists(caKey), caKey + " does not exist; pass the CA's private key as --ca-key");
+        ca = LocalCa.read(root.resolve(CaDirectory.CA), caKey);
+        this.out = out;
+        instructions = new Instructions(directory, out);
+        lock = FolderLock.take(root, LOCK, FolderLock.PATIENCE_MILLIS);
+        directory.files().handOver(List.of(root.resolve(LOCK)));
+    }
+
+    /** Issues a client certificate whose common name is the device's user name. */
+    public void issueDevice(String name, CertOptions options) throws IOException, GeneralSecurityException {
+        require(
+                name.matches(Setup.USER),
+                name + " is not a user name: expected up to 64 letters, digits and the characters _.@-");
+        for (Path home : directory.homes()) {
+            require(
+                    !new NodeSettings(home).hasPasswordUser(name),
+                    name + " is a user in " + home.resolve("passwd") + "; give the device another name");
+        }
+        issue(name, directory.certificateFile(name), List.of(), options);
+    }
+
+    /** Issues a server certificate for a host. */
+    public void issueServer(String host, CertOptions options) throws IOException, GeneralSecurityException {
+        Setup.requireHost(host);
+        issue(nameOf(host), directory.certificateFile(nameOf(host)), List.of(host), options);
+    }
+
+    /** Issues the server certificate of an added node, which also has the names by which clients reach the existing nodes. */
+    public void issueNode(String host, CertOptions options) throws IOException, GeneralSecurityException {
+        Setup.requireHost(host);
+        List<String> hosts = new ArrayList<>();
+        directory.ofNodes().forEach(node -> hosts.addAll(node.hosts()));
+        hosts.add(host);
+        issue(nameOf(host), directory.root().resolve(nameOf(host)).resolve(CaDirectory.SERVER_FILE), hosts, options);
+        directory.publish(directory.requireCrl(ca));
+    }
+
+    private static String nameOf(String host) {
+        return host.replace(':', '_');
+    }
+
+    private void issue(String name, Path file, List<String> hosts, CertOptions options)
+            throws IOException, GeneralSecurityException {
+        require(!CaDirectory.RESERVED.contains(name), "the name " + name + " is reserved");
+        require(unrevoked(name).isEmpty(), name + " already has a certificate; renew or revoke it");
+        Map<Path, String> files = new LinkedHashMap<>();
+        PublicKey key;
+        if (options.csr().isPresent()) {
+            key = requestedKey(options.csr().get(), file);
+        } else {
+            KeyPair keys = LocalCa.newKeys();
+            key = keys.getPublic();
+            files.put(CaDirectory.keyFile(file), Pem.of(keys.getPrivate()));
+        }
+        Issued issued = sign(name, hosts, key, options);
+        files.put(directory.archiveFile(issued), Pem.of(issued.certificate()));
+        files.put(file, Pem.of(issued.certificate()));
+        directory.files().create(files, List.of());
+        report(issued, file);
+    }
+
+    /** Replaces a certificate by a new one for the same key, or for that of a CSR. The old one stays valid. */
+    public void renew(String name, CertOptions options) throws IOException, GeneralSecurityException {
+        requireKnown(name);
+        List<Issued> unrevoked = unrevoked(name);
+        require(!unrevoked.isEmpty(), name + " is revoked; issue a certificate with a new key");
+        Path file = directory.certificateFile(name);
+        Issued old =
+                Files.exists(file) ? new Issued(name, Pem.readCertificate(file)) : unrevoked.get(unrevoked.size() - 1);
+        require(unrevoked.contains(old), file + " is revoked, or this CA has not issued it for " + name);
+        PublicKey key = options.csr().isPresent()
+                ? requestedKey(options.csr().get(), file)
+                : old.certificate().getPublicKey();
+        Issued renewed = sign(name, old.isDevice() ? List.of() : old.hosts(), key, options);
+        for (Issued each : List.of(old, renewed)) {
+            directory.files().put(directory.archiveFile(each), Pem.of(each.certificate()));
+        }
+        directory.files().put(file, Pem.of(renewed.certificate()));
+        report(renewed, file);
+    }
+
+    private PublicKey requestedKey(Path csr, Path certificateFile) throws IOException, GeneralSecurityException {
+        Path keyFile = CaDirectory.keyFile(certificateFile);
+        require(Files.notExists(keyFile), keyFile + " exists; move it away to use the key of a CSR");
+        PublicKey key = SigningRequest.readKey(csr);
+        X509CRL crl = directory.requireCrl(ca);
+        require(
+                directory.all().stream()
+                        .map(Issued::certificate)
+                        .filter(crl::isRevoked)
+                        .noneMatch(each -> Arrays.equals(each.getPublicKey().getEncoded(), key.getEncoded())),
+                csr + " has the key of a revoked certificate; create a new key");
+        return key;
+    }
+
+    /** A certificate without hosts is that of a device. */
+    private Issued sign(String name, List<String> hosts, PublicKey key, CertOptions options)
+            throws GeneralSecurityException {
+        if (hosts.isEmpty()) {
+            require(options.hosts().isEmpty(), "--host does not apply to a device");
+            return new Issued(name, ca.issueDevice(name, key, options.days()));
+        }
+        List<String> all = Stream.concat(hosts.stream(), options.hosts().stream())
+                .distinct()
+                .toList();
+        return new Issued(name, ca.issueServer(all, key, options.days()));
+    }
+
+    private void report(Issued issued, Path file) throws IOException {
+        out.println("Wrote " + file + ", valid until " + LocalDate.ofInstant(issued.expiry(), ZoneOffset.UTC));
+        if (Files.exists(CaDirectory.keyFile(file))) {
+            out.println("Its key is " + CaDirectory.keyFile(file));
+        }
+        instructions.useCertificate(issued, file);
+    }
+
+    /** Revokes all certificates of a name. Repeating it completes an interrupted run. */
+    public void revoke(String name) throws IOException, GeneralSecurityException {
+        List<Issued> issued = requireKnown(name);
+        directory.publish(ca.revoke(
+                directory.requireCrl(ca),
+                issued.stream()
+                        .map(each -> each.certificate().getSerialNumber())
+                        .toList()));
+        issued.forEach(each -> out.println("Revoked " + name + ", serial " + each.serial()));
+        out.println("Updated " + directory.root().resolve(CaDirectory.CRL));
+        instructions.useCrl();
+    }
+
+    /** Adds a listener for the CA's devices to the configuration of each node. */
+    public void listen(String address) throws IOException, GeneralSecurityException {
+        require(
+                address.matches("([\\w.-]+|\\[[\\p{XDigit}:.]+]):[1-9]\\d{0,4}")
+                        && Integer.parseInt(address.replaceFirst(".*:", "")) <= 65_535,
+                "--addr: expected HOST:PORT, such as 0.0.0.0:" + DEVICE_PORT);
+        List<NodeSettings> nodes = new ArrayList<>();
+        for (Path home : directory.homes()) {
+            NodeSettings node = new NodeSettings(home);
+            if (Files.exists(node.file())) {
+                node.requireNoDeviceListener();
+                nodes.add(node);
+            }
+        }
+        require(!nodes.isEmpty(), directory.root() + " has no rmqtt.toml");
+        directory.publish(directory.requireCrl(ca));
+        for (NodeSettings node : nodes) {
+            node.addDeviceListener(address, directory.files());
+            out.println("Added " + NodeSettings.LISTENER + " on " + address + " to " + node.file());
+            instructions.install(node, "ca.pem, crl.pem, plugins/rmqtt-auth-file.toml and rmqtt.toml");
+        }
+    }
+
+    private List<Issued> requireKnown(String name) throws IOException {
+        List<Issued> issued = named(name);
+        require(!issued.isEmpty(), "no certificate is named " + name + "; rmqttd cert list shows the names");
+        return issued;
+    }
+
+    private List<Issued> named(String name) throws IOException {
+        return directory.all().stream().filter(each -> each.name().equals(name)).toList();
+    }
+
+    private List<Issued> unrevoked(String name) throws IOException, GeneralSecurityException {
+        X509CRL crl = directory.requireCrl(ca);
+        return named(name).stream()
+                .filter(each -> !crl.isRevoked(each.certificate()))
+                .toList();
+    }
+
+    private static void require(boolean isValid, String problem) {
+        if (!isValid) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

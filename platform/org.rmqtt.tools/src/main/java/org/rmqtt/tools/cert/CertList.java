@@ -1,0 +1,38 @@
+package org.rmqtt.tools.cert;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.security.cert.X509CRL;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code rmqttd cert list}, which needs no key and changes nothing. */
+public final class CertList {
+    private CertList() {}
+
+    /** Prints a row for each certificate. */
+    public static void print(Path root, PrintStream out) throws IOException {
+        CaDirectory directory = new CaDirectory(root);
+        Optional<X509CRL> crl = directory.crl();
+        List<Issued> all = directory.all();
+        int width = all.stream().mapToInt(each -> each.name().length()).reduce("NAME".length(), Math::max);
+        String row = "%-" + width + "s  %-6s  %-7s  %-10s  %s%n";
+        out.printf(row, "NAME", "KIND", "STATUS", "EXPIRES", "SERIAL");
+        for (Issued each : all) {
+            boolean isRevoked =
+                    crl.filter(list -> list.isRevoked(each.certificate())).isPresent();
+            String validity = each.expiry().isBefore(Instant.now()) ? "expired" : "valid";
+            out.printf(
+                    row,
+                    each.name(),
+                    each.isDevice() ? "device" : "server",
+                    isRevoked ? "revoked" : validity,
+                    LocalDate.ofInstant(each.expiry(), ZoneOffset.UTC),
+                    each.serial());
+        }
+    }
+}

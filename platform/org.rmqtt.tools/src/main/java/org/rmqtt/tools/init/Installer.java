@@ -1,0 +1,154 @@
+package org.rmqtt.tools.init;
+
+import static org.rmqtt.tools.init.Quoting.word;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.rmqtt.tools.x509.LocalCa;
+import org.rmqtt.tools.x509.Pem;
+
+/** Writes the files of a {@link Setup}, and says how to use them. */
+public final class Installer {
+    private static final Path SERVICE_DATA = Path.of("/var/lib/rmqtt/data");
+
+    private final Setup setup;
+    private final Passwords passwords;
+    private final String password = NodeFiles.secret(12);
+
+    /** Writes password files. */
+    @FunctionalInterface
+    public interface Passwords {
+        /** Adds a user to a file. */
+        void put(Path file, String user, String password) throws IOException;
+    }
+
+    /** Nothing is written yet. */
+    public Installer(Setup setup, Passwords passwords) {
+        this.setup = setup;
+        this.passwords = passwords;
+    }
+
+    /** Writes nothing if one of the files exists. */
+    public void install(Path directory, PrintStream out) throws IOException {
+        Map<Path, String> files = new LinkedHashMap<>();
+        Map<String, String> shared = new LinkedHashMap<>();
+        Path temporary = Files.createTempDirectory("rmqtt-init");
+        try {
+            passwords.put(temporary.resolve("passwd"), setup.user(), password);
+            shared.put("passwd", Files.readString(temporary.resolve("passwd")));
+        } finally {
+            delete(temporary);
+        }
+        if (setup.cert().isEmpty()) {
+            addCertificates(directory, files, shared);
+        }
+        NodeFiles texts = new NodeFiles(setup);
+        List<Path> homes = setup.nodes().isEmpty()
+                ? List.of(directory)
+                : setup.nodes().stream()
+                        .map(node -> directory.resolve(node.replace(':', '_')))
+                        .toList();
+        List<Path> dataDirs = new ArrayList<>();
+        for (int i = 0; i < homes.size(); i++) {
+            Path home = homes.get(i);
+            if (!isService()) {
+                dataDirs.add(dataDir(home, i + 1));
+            }
+            Stream.of(texts.of(i + 1), shared)
+                    .forEach(each -> each.forEach((name, text) -> files.put(home.resolve(name), text)));
+        }
+        new PrivateFiles(directory).create(files, dataDirs);
+        explain(directory, homes, out);
+    }
+
+    /** Each node gets the CA's certificate and CRL, for a listener that accepts client certificates. */
+    private void addCertificates(Path directory, Map<Path, String> files, Map<String, String> shared)
+            throws IOException {
+        try {
+            LocalCa ca = LocalCa.create();
+            KeyPair keys = LocalCa.newKeys();
+            shared.put("ca.pem", Pem.of(ca.certificate()));
+            shared.put("crl.pem", Pem.of(ca.emptyCrl()));
+            List.of("ca.pem", "crl.pem").forEach(name -> files.put(directory.resolve(name), shared.get(name)));
+            files.put(directory.resolve("ca.key"), Pem.of(ca.key()));
+            shared.put("server.pem", Pem.of(ca.issueServer(setup.names(), keys.getPublic(), LocalCa.DEFAULT_DAYS)));
+            shared.put("server.key", Pem.of(keys.getPrivate()));
+            if (setup.acmeUrl().isPresent()) {
+                // the listeners open with it, and the plug-in replaces it
+                shared.put(Setup.ACME_FILE, shared.get("server.pem") + shared.get("server.key"));
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException("failed to issue the certificates: " + e, e);
+        }
+    }
+
+    private boolean isService() {
+        return setup.installDir().equals(PrivateFiles.SERVICE_DIRECTORY);
+    }
+
+    private static Path dataDir(Path home, int nodeId) {
+        return home.resolve("data").resolve(Integer.toString(nodeId));
+    }
+
+    /** The commands name the data directory, so that they do not depend on the working directory. */
+    private void explainStart(PrintStream out) {
+        String start = "  rmqttd -f " + word(setup.installDir().resolve("rmqtt.toml")) + " --data-dir ";
+        if (isService()) {
+            out.println("Start the broker with systemctl restart rmqtt, or without the Debian package:");
+            out.println(start + word(SERVICE_DATA));
+            return;
+        }
+        for (int i = 0; i < Math.max(1, setup.nodes().size()); i++) {
+            out.println("Start the broker"
+                    + (setup.nodes().isEmpty() ? "" : " on " + setup.nodes().get(i)) + ":");
+            out.println(start + word(dataDir(setup.installDir(), i + 1)));
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(directory);
+    }
+
+    private void explain(Path directory, List<Path> homes, PrintStream out) {
+        out.println("Wrote the configuration to " + directory);
+        boolean isPublic = setup.acmeUrl().isPresent();
+        String dashboard = isPublic ? "https://" + setup.hosts().get(0) : "http://127.0.0.1";
+        out.println("The token for the dashboard, " + dashboard + ":6060/dashboard/, is in "
+                + homes.get(0).resolve(NodeFiles.API_FILE));
+        if (isPublic) {
+            out.println("The dashboard listens only on 127.0.0.1 until you set http.laddr in rmqtt.toml.");
+            out.println("Port 80 of " + String.join(", ", setup.hosts()) + " must lead to the broker.");
+            out.println("Until the CA has issued the certificate, the broker uses one from ca.pem.");
+        }
+        Optional<Path> trusted = Optional.of(directory.resolve("ca.pem"))
+                .filter(any -> setup.cert().isEmpty() && !isPublic);
+        trusted.ifPresent(file ->
+                out.println("Give " + file + " to the clients. Only rmqttd cert needs ca.key; keep it secret."));
+        for (int i = 0; i < setup.nodes().size(); i++) {
+            out.println("Copy " + homes.get(i) + " to " + setup.installDir() + " on "
+                    + setup.nodes().get(i));
+        }
+        out.println();
+        explainStart(out);
+        out.println("Publish a message. The password is shown only now:");
+        // on port 8883, Mosquitto's clients trust the CAs of the system by default
+        out.println("  mosquitto_pub -h " + setup.names().get(0) + " -p 8883"
+                + trusted.map(file -> " --cafile " + word(file)).orElse("") + " -u " + setup.user() + " -P " + password
+                + " -t hello -m hi -q 1");
+    }
+}

@@ -1,0 +1,105 @@
+package org.rmqtt.tools.init;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Writes files below a directory that only the broker's user can read. */
+public record PrivateFiles(Path root) {
+    static final Path SERVICE_DIRECTORY = Path.of("/etc/rmqtt");
+
+    /** Creates nothing if one of the files exists. */
+    public void create(Map<Path, String> files, List<Path> directories) throws IOException {
+        for (Path file : files.keySet()) {
+            if (Files.exists(file, NOFOLLOW_LINKS)) {
+                throw new IOException(file + " exists, so nothing was written; move it away, or use another directory");
+            }
+        }
+        List<Path> created = new ArrayList<>();
+        for (Map.Entry<Path, String> file : files.entrySet()) {
+            createDirectory(file.getKey().resolveSibling(".").normalize(), created);
+            created.add(Files.createFile(file.getKey(), mode("rw-------")));
+            Files.writeString(file.getKey(), file.getValue(), NOFOLLOW_LINKS);
+        }
+        for (Path directory : directories) {
+            createDirectory(directory, created);
+        }
+        handOver(created);
+    }
+
+    /** Creates a file, or replaces it atomically and durably. An existing file keeps its mode and its owner. */
+    public void put(Path file, String text) throws IOException {
+        if (Files.notExists(file)) {
+            create(Map.of(file, text), List.of());
+            return;
+        }
+        Path target = file.toRealPath();
+        Path fresh = target.resolveSibling(target.getFileName() + ".new");
+        Files.copy(target, fresh, REPLACE_EXISTING, COPY_ATTRIBUTES);
+        Files.writeString(fresh, text, WRITE, TRUNCATE_EXISTING, SYNC, NOFOLLOW_LINKS);
+        Files.move(fresh, target, ATOMIC_MOVE);
+        if (isPosix()) {
+            try (FileChannel directory = FileChannel.open(target.resolveSibling("."))) {
+                directory.force(true);
+            }
+        }
+    }
+
+    /** If root has created these files, gives them to the broker's user. */
+    public void handOver(List<Path> created) throws IOException {
+        if (isPosix() && "root".equals(System.getProperty("user.name"))) {
+            UserPrincipal owner = brokerUser();
+            for (Path each : created) {
+                Files.getFileAttributeView(each, PosixFileAttributeView.class, NOFOLLOW_LINKS)
+                        .setOwner(owner);
+            }
+        }
+    }
+
+    private void createDirectory(Path directory, List<Path> created) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createDirectory(directory.resolve("..").normalize(), created);
+            created.add(Files.createDirectory(directory, mode("rwx------")));
+        }
+    }
+
+    /** The user of the packaged service for its directory, and otherwise the directory's owner. */
+    private UserPrincipal brokerUser() throws IOException {
+        try {
+            return root.equals(SERVICE_DIRECTORY)
+                    ? root.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("rmqtt")
+                    : Files.getOwner(root);
+        } catch (UserPrincipalNotFoundException e) {
+            return Files.getOwner(root);
+        }
+    }
+
+    private boolean isPosix() {
+        return root.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    private FileAttribute<?>[] mode(String permissions) {
+        return isPosix()
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
+                : new FileAttribute<?>[0];
+    }
+}

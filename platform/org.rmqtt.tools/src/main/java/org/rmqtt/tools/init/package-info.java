@@ -1,0 +1,2 @@
+/** The files that {@code rmqttd init} writes. */
+package org.rmqtt.tools.init;

@@ -1,0 +1,91 @@
+package org.rmqtt.tools.x509;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.rmqtt.support.toml.FileText;
+
+/** Encodes and reads PEM files. A file with other content causes an {@link IllegalArgumentException} that names it. */
+public final class Pem {
+    /** A listener reads no larger CRL. */
+    private static final int MAX_BYTES = 16 << 20;
+
+    private Pem() {}
+
+    /** The text of a certificate file. */
+    public static String of(X509Certificate certificate) throws GeneralSecurityException {
+        return encode("CERTIFICATE", certificate.getEncoded());
+    }
+
+    /** The text of a CRL file. */
+    public static String of(X509CRL list) throws GeneralSecurityException {
+        return encode("X509 CRL", list.getEncoded());
+    }
+
+    /** The text of an unencrypted PKCS#8 file. */
+    public static String of(PrivateKey key) {
+        return encode("PRIVATE KEY", key.getEncoded());
+    }
+
+    private static String encode(String label, byte[] der) {
+        String lines = Base64.getMimeEncoder(64, "\n".getBytes(US_ASCII)).encodeToString(der);
+        return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
+    }
+
+    /** The first certificate of a file. */
+    public static X509Certificate readCertificate(Path file) throws IOException {
+        return read(file, "CERTIFICATE", "a certificate", Pem::parseCertificate);
+    }
+
+    /** The first CRL of a file. */
+    public static X509CRL readCrl(Path file) throws IOException {
+        return read(file, "X509 CRL", "a CRL", Pem::parseCrl);
+    }
+
+    static PrivateKey readRsaKey(Path file) throws IOException {
+        return read(file, "PRIVATE KEY", "an unencrypted RSA key in PKCS#8 format", der -> KeyFactory.getInstance("RSA")
+                .generatePrivate(new PKCS8EncodedKeySpec(der)));
+    }
+
+    static X509Certificate parseCertificate(byte[] der) throws GeneralSecurityException {
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+    }
+
+    static X509CRL parseCrl(byte[] der) throws GeneralSecurityException {
+        return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der));
+    }
+
+    interface Parser<T> {
+        T parse(byte[] der) throws GeneralSecurityException;
+    }
+
+    /** Parses the first block whose label matches a regular expression, or else the whole file as DER. */
+    static <T> T read(Path file, String label, String expected, Parser<T> parser) throws IOException {
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(MAX_BYTES);
+        }
+        Matcher block = Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END ")
+                .matcher(FileText.of(content).text());
+        try {
+            return parser.parse(block.find() ? Base64.getMimeDecoder().decode(block.group(1)) : content);
+        } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
+            throw new IllegalArgumentException(file + " is not " + expected, e);
+        }
+    }
+}

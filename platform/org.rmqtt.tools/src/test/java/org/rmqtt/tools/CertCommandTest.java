@@ -1,0 +1,224 @@
+package org.rmqtt.tools;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.tools.init.Installer;
+import org.rmqtt.tools.init.Setup;
+import org.rmqtt.tools.x509.Pem;
+
+/** {@code InitIT} uses the certificates with a broker. The CSRs are from OpenSSL, and ask for {@code CN=admin} and {@code CA:TRUE}. */
+class CertCommandTest {
+    @TempDir
+    Path root;
+
+    /** The files of a single node. Tests copy them, because generating the keys takes seconds. */
+    @TempDir
+    static Path template;
+
+    @BeforeAll
+    static void createTemplate() throws IOException {
+        install(template, template);
+    }
+
+    private void init() throws IOException {
+        try (Stream<Path> files = Files.walk(template)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = root.resolve(template.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.writeString(copy, Files.readString(file).replace(template.toString(), root.toString()));
+            }
+        }
+    }
+
+    private static void install(Path directory, Path installDir, String... nodes) throws IOException {
+        Setup setup = new Setup(
+                List.of("mqtt"),
+                "admin",
+                Optional.empty(),
+                Optional.empty(),
+                "file://a",
+                List.of(nodes),
+                installDir,
+                Optional.empty());
+        new Installer(setup, (file, user, password) -> Files.writeString(file, user + ":hash\n"))
+                .install(directory, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
+    }
+
+    private String cert(int exitCode, String line) throws Exception {
+        return rmqttd(exitCode, "cert " + line);
+    }
+
+    private String rmqttd(int exitCode, String line) throws Exception {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, UTF_8);
+        int actual = SetupTool.run(asFromTheLauncher(line), out, out);
+        assertThat(actual).as("%s: %s", line, printed).isEqualTo(exitCode);
+        return printed.toString(UTF_8);
+    }
+
+    private String[] asFromTheLauncher(String line) {
+        List<String> parts = List.of(line.split(" (?=--)", -1));
+        int firstParameter = line.indexOf(" DIR");
+        return Stream.of(
+                        Stream.of(line.substring(0, firstParameter)),
+                        parts.stream()
+                                .skip(1)
+                                .map(option -> option.matches("[\\w-]+") ? option + "=true" : option.replace(' ', '=')),
+                        Stream.of(("--" + parts.get(0).substring(firstParameter)).split(" ", -1)))
+                .flatMap(words -> words)
+                .map(word -> word.replace("DIR", root.toString()))
+                .toArray(String[]::new);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--acme --host mqtt, requires --accept-terms; read the terms of service of https://127.0.0.1:1",
+        "--acme --host mqtt --accept-terms=false, requires --accept-terms",
+        "--acme --accept-terms, requires --host",
+        "--acme --accept-terms --nodes a, requires --host",
+        "--acme --accept-terms --host 10.0.0.1, requires DNS names",
+        "--acme --accept-terms --host mqtt --cert a --key a, exclude each other",
+        "--accept-terms --host mqtt, require --acme"
+    })
+    void initRefusesAnIncompleteAcmeSetup(String options, String problem) throws Exception {
+        assertThat(rmqttd(2, "init DIR --acme-url https://127.0.0.1:1 " + options))
+                .contains(problem);
+        assertThat(root).isEmptyDirectory();
+    }
+
+    private X509Certificate certificate(String file) throws IOException {
+        return Pem.readCertificate(root.resolve(file));
+    }
+
+    private String csr(String name) throws IOException {
+        try (InputStream in = getClass().getResourceAsStream(name + ".csr")) {
+            return Files.readString(Files.write(root.resolve(name + ".csr"), in.readAllBytes()));
+        }
+    }
+
+    @Test
+    void renewalKeepsTheKeyAndRevocationCoversBothCertificates() throws Exception {
+        init();
+        assertThat(cert(0, "issue DIR device pump")).contains("rmqttd cert listen", "mosquitto_pub -h mqtt -p 8884");
+        Path keyFile = root.resolve("certs/pump.key");
+        assertThat(Files.getPosixFilePermissions(keyFile)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        String key = Files.readString(keyFile);
+        X509Certificate first = certificate("certs/pump.pem");
+        assertThat(cert(2, "issue DIR device pump")).contains("already has a certificate");
+
+        cert(0, "renew DIR pump --days 900");
+        X509Certificate second = certificate("certs/pump.pem");
+        assertThat(second.getNotAfter()).isAfter(first.getNotAfter());
+        assertThat(second.getPublicKey()).isEqualTo(first.getPublicKey());
+
+        Files.delete(root.resolve("certs/pump.pem"));
+        cert(0, "revoke DIR pump");
+        assertThat(List.of(first, second)).allMatch(Pem.readCrl(root.resolve("crl.pem"))::isRevoked);
+        assertThat(cert(0, "list DIR")).containsPattern("(pump +device +revoked.*\\R){2}server +server +valid");
+        assertThat(cert(2, "renew DIR pump")).contains("pump is revoked");
+        assertThatThrownBy(() -> cert(0, "issue DIR device pump")).hasMessageContaining("pump.key exists");
+        assertThat(keyFile).hasContent(key);
+
+        Files.delete(root.resolve("crl.pem"));
+        assertThat(cert(2, "revoke DIR server")).contains("crl.pem is missing");
+    }
+
+    @Test
+    void aCsrProvidesOnlyItsKey() throws Exception {
+        init();
+        for (String name : List.of("ec", "rsa", "ed25519")) {
+            csr(name);
+            cert(0, "issue DIR device " + name + " --csr DIR/" + name + ".csr");
+            X509Certificate issued = certificate("certs/" + name + ".pem");
+            assertThat(issued.getSubjectX500Principal().getName()).isEqualTo("CN=" + name);
+            assertThat(issued.getBasicConstraints()).isNegative();
+            assertThat(root.resolve("certs/" + name + ".key")).doesNotExist();
+        }
+        cert(0, "revoke DIR ec");
+        assertThat(cert(2, "renew DIR rsa --csr DIR/ec.csr")).contains("the key of a revoked certificate");
+        assertThat(cert(2, "renew DIR server --csr DIR/rsa.csr")).contains("server.key exists");
+    }
+
+    @Test
+    void refusesBadInputAndIssuesNothing() throws Exception {
+        init();
+        csr("weak");
+        byte[] forged = Base64.getMimeDecoder().decode(csr("rsa").replaceAll("-----.*-----", ""));
+        forged[forged.length - 1] ^= 1;
+        Files.write(root.resolve("forged.csr"), forged);
+
+        assertThat(cert(2, "issue DIR device a --csr DIR/weak.csr")).contains("fewer than 2048 bits");
+        for (String file : List.of("forged.csr", "ca.pem", "passwd")) {
+            assertThat(cert(2, "issue DIR device a --csr DIR/" + file)).contains("is not a correctly signed");
+        }
+        assertThat(cert(2, "issue DIR device admin")).contains("admin is a user in");
+        assertThat(cert(2, "issue DIR device ../a")).contains("is not a user name");
+        assertThat(cert(2, "issue DIR device a,CN=admin")).contains("is not a user name");
+        assertThat(cert(2, "issue DIR node plugins")).contains("reserved");
+        assertThat(cert(2, "issue DIR device a --days soon")).contains("--days");
+        assertThat(cert(2, "issue DIR device a --ca-key DIR/server.key")).contains("is not the key of");
+        assertThat(cert(2, "revoke DIR nobody")).contains("no certificate is named nobody");
+        assertThat(cert(2, "listen DIR --addr 8884")).contains("--addr");
+        assertThat(cert(2, "list DIR/plugins")).contains("has no ca.pem");
+        assertThat(root.resolve("issued")).doesNotExist();
+    }
+
+    @Test
+    void anAddedNodeHasTheClustersNamesAndEachNodeGetsTheListenerAndTheCrl() throws Exception {
+        install(root, Path.of("/srv/rmqtt"), "a", "b");
+        cert(0, "listen DIR --addr 0.0.0.0:9000");
+        assertThat(root.resolve("b/rmqtt.toml")).content().contains("devices.client_crl = \"/srv/rmqtt/crl.pem\"");
+        assertThat(cert(2, "listen DIR")).contains("already has listener.tls.devices");
+
+        assertThat(cert(0, "issue DIR node c")).contains("valid for mqtt, a, b, localhost, 127.0.0.1, c.");
+        assertThat(cert(0, "renew DIR c --host d")).contains("127.0.0.1, c, d.");
+        assertThat(cert(0, "issue DIR device pump")).contains("-p 9000").doesNotContain("cert listen");
+        assertThat(cert(0, "revoke DIR pump")).contains("Copy crl.pem from " + root.resolve("b") + " to /srv/rmqtt");
+        for (String node : List.of("a", "b", "c")) {
+            assertThat(Pem.readCrl(root.resolve(node + "/crl.pem")).isRevoked(certificate("certs/pump.pem")))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aDirectoryOfAnEarlierReleaseGetsWhatItLacks() throws Exception {
+        init();
+        Files.delete(root.resolve("crl.pem"));
+        Files.delete(root.resolve("plugins/rmqtt-auth-file.toml"));
+
+        cert(0, "listen DIR");
+
+        assertThat(root.resolve("crl.pem")).exists();
+        assertThat(root.resolve("plugins/rmqtt-auth-file.toml")).content().contains("allow_certificates = true");
+    }
+
+    @Test
+    void revocationNamesAListenerThatDoesNotReadTheCrl() throws Exception {
+        init();
+        Files.writeString(
+                root.resolve("rmqtt.toml"), "listener.tls.own = { addr = '[::]:1', cross_certificate = true }");
+        cert(0, "issue DIR device pump");
+
+        assertThat(cert(0, "revoke DIR pump")).contains("no effect until", "listener.tls.own.client_crl = ");
+    }
+}

@@ -1,0 +1,93 @@
+package org.rmqtt.tools.init;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code InitIT} starts a broker on the files. */
+class InstallerTest {
+    @TempDir
+    Path directory;
+
+    private String install(String... nodes) throws Exception {
+        return installFor(Path.of("/etc/rmqtt"), nodes);
+    }
+
+    private String installFor(Path installDir, String... nodes) throws Exception {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        Optional<Path> pem = Optional.of(Files.writeString(directory.resolve("own.pem"), ""));
+        Setup setup = new Setup(
+                List.of("mqtt"), "ada", pem, pem, "https://a/\"b", List.of(nodes), installDir, Optional.empty());
+        new Installer(setup, (file, user, password) -> Files.writeString(file, user))
+                .install(directory, new PrintStream(printed, true, UTF_8));
+        return printed.toString(UTF_8);
+    }
+
+    @Test
+    void theNodesOfAClusterDifferOnlyInTheirIds() throws Exception {
+        install("a", "b", "::1");
+
+        assertThat(directory.resolve("b/rmqtt.toml")).content().contains("node.id = 2\n", "rmqtt-cluster-raft");
+        assertThat(directory.resolve("a/plugins/rmqtt-cluster-raft.toml"))
+                .content()
+                .contains("raft_peer_addrs = [\"1@a:6003\", \"2@b:6003\", \"3@[::1]:6003\"]");
+        assertThat(directory.resolve("a/plugins/rmqtt-web-hook.toml")).content().contains("[\"https://a/\\\"b\"]");
+        for (String file : List.of("plugins/rmqtt-cluster-raft.toml", NodeFiles.API_FILE, "passwd", "ticket.secret")) {
+            assertThat(directory.resolve("a/" + file)).hasSameTextualContentAs(directory.resolve("b/" + file));
+        }
+    }
+
+    @Test
+    void noListenerResendsToAConnectedClient() throws Exception {
+        install();
+
+        assertThat(directory.resolve("rmqtt.toml"))
+                .content()
+                .contains("listener.defaults.message_retry_interval = \"0\"");
+    }
+
+    @Test
+    void nothingIsWrittenIfOneFileExists() throws Exception {
+        Files.writeString(directory.resolve("passwd"), "mine");
+
+        assertThatThrownBy(this::install).hasMessageContaining("passwd exists");
+
+        assertThat(directory.resolve("passwd")).hasContent("mine");
+        assertThat(directory.resolve("rmqtt.toml")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"..", "a/b", "a b", "-signer", "a:1883"})
+    void aNodeMustBeAHost(String node) {
+        assertThatThrownBy(() -> install(node)).hasMessageContaining("is not a host name");
+    }
+
+    @Test
+    void thePrintedCommandNamesTheNewDataDirectory() throws Exception {
+        assertThat(installFor(directory)).contains("--data-dir " + directory.resolve("data/1"));
+        assertThat(directory.resolve("data/1")).isEmptyDirectory();
+    }
+
+    @Test
+    void eachNodeHasItsOwnDataDirectory() throws Exception {
+        assertThat(installFor(Path.of("/srv"), "a", "b")).containsSubsequence("broker on b", "--data-dir /srv/data/2");
+        assertThat(directory.resolve("b/data/2")).isEmptyDirectory();
+    }
+
+    @Test
+    void theServiceKeepsItsDataDirectory() throws Exception {
+        assertThat(install()).contains("--data-dir /var/lib/rmqtt/data");
+        assertThat(directory.resolve("data")).doesNotExist();
+    }
+}
