@@ -1,5 +1,6 @@
 package org.rmqtt.api.config;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,32 @@ public interface ClusterConfig {
 
     /** Whether a key can be changed here now. It cannot if it is node-local, or outside a Raft cluster. */
     boolean isShared(String scope, String key);
+
+    /**
+     * Whether a change of this key that grants access must go through the log. Unlike {@link #isShared}, that is also true on a node
+     * that has not joined its Raft cluster yet, where {@link #change} fails.
+     */
+    default boolean requiresLog(String scope, String key) {
+        return isShared(scope, key);
+    }
+
+    /**
+     * The outcome of a {@linkplain #revoke revocation}.
+     *
+     * @param version the version that has committed it; 0 if it is still pending
+     * @param localFailure why this node has not applied and persisted it; empty if it has
+     * @param peerFailures the same for each other node, by its id
+     */
+    record Revoked(long version, String localFailure, Map<Long, String> peerFailures) {}
+
+    /**
+     * Removes a key that grants access, such as a user, if it {@linkplain #requiresLog requires the log}. Each reachable node applies
+     * the removal at once, and commits it when there is a quorum. The scope must put it into effect even if it cannot persist it.
+     */
+    default CompletionStage<Revoked> revoke(String author, String scope, String key) {
+        return change(author, scope, Collections.singletonMap(key, null))
+                .thenApply(version -> new Revoked(version, "", Map.of()));
+    }
 
     /** Changes keys of a scope; a null value removes its key. */
     CompletionStage<Long> change(String author, String scope, Map<String, String> values);

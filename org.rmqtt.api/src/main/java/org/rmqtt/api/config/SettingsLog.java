@@ -41,6 +41,11 @@ public interface SettingsLog {
     /** Whether the node is a member of a Raft cluster whose nodes all support the log. */
     boolean isAvailable();
 
+    /** Whether the node is a member of a Raft cluster whose level is too low for the log, as during a rolling update. */
+    default boolean isUnsupported() {
+        return false;
+    }
+
     /** The latest version that this node has received; 0 before the first change. */
     long version();
 
@@ -52,4 +57,9 @@ public interface SettingsLog {
 
     /** Commits a revision and completes with its version; fails with an {@link IllegalStateException} if the cluster does not confirm it. */
     CompletionStage<Long> append(String author, List<Change> changes);
+
+    /** The same, but idempotent: if the history has a revision with this id, it only completes with that version. */
+    default CompletionStage<Long> append(long id, String author, List<Change> changes) {
+        return append(author, changes);
+    }
 }

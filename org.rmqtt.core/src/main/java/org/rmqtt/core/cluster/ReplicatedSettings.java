@@ -36,6 +36,11 @@ public final class ReplicatedSettings implements SettingsLog {
     }
 
     @Override
+    public boolean isUnsupported() {
+        return membership.isMember() && replica.level() < BrokerState.SHARES_SETTINGS;
+    }
+
+    @Override
     public long version() {
         return replica.settingsVersion();
     }
@@ -52,12 +57,16 @@ public final class ReplicatedSettings implements SettingsLog {
 
     @Override
     public CompletionStage<Long> append(String author, List<Change> changes) {
+        return append(env.randomLong(), author, changes);
+    }
+
+    @Override
+    public CompletionStage<Long> append(long id, String author, List<Change> changes) {
         if (changes.stream().mapToLong(Change::size).sum() > MAX_CHANGE_CHARS) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
                     "the old and new values of one change must not exceed " + MAX_CHANGE_CHARS + " characters"));
         }
-        Command command =
-                new Command.Configure(env.randomLong(), author, List.copyOf(changes), env.currentTimeMillis());
+        Command command = new Command.Configure(id, author, List.copyOf(changes), env.currentTimeMillis());
         return operations.ask(replica, command, REPLY_MILLIS).thenApply(reply -> {
             if (reply instanceof CommandReply.Configured done) {
                 return done.version();

@@ -31,6 +31,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
@@ -53,6 +54,7 @@ import org.slf4j.LoggerFactory;
         service = {ClusterConfig.class, AlarmSource.class})
 public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterConfigSync.class);
+    private static final String RAFT = "rmqtt-cluster-raft";
     private static final long POLL_MILLIS = 100;
     private static final long COMPARE_MILLIS = 2000;
     private static final long AWAIT_POLL_MILLIS = 10;
@@ -68,6 +70,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     private final Applier applier;
     private final DriftWatch drift;
     private final Revisions revisions;
+    private final PendingRevocations revocations;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread worker = new Thread(task, "rmqtt-cluster-config");
         worker.setDaemon(true);
@@ -106,6 +109,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
         applier = new Applier(Path.of(context.getProperty("rmqtt.data.dir")));
         drift = new DriftWatch(this::scopes, this::localKeys, thread);
         revisions = new Revisions(log, this::scopes, this::localKeys);
+        revocations = new PendingRevocations(Path.of(context.getProperty("rmqtt.data.dir")), log, this::scopes, thread);
     }
 
     @Deactivate
@@ -128,9 +132,13 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
         next.answerLater(
                 DriftWatch.SUBJECT,
                 question -> CompletableFuture.supplyAsync(() -> drift.answer(question.bytes()), thread));
+        next.answerLater(
+                PendingRevocations.SUBJECT,
+                question -> CompletableFuture.supplyAsync(() -> revocations.answer(question.bytes()), thread));
         every(POLL_MILLIS, () -> catchUp(false));
         every(COMPARE_MILLIS, () -> {
             catchUp(!applier.failures().isEmpty());
+            revocations.tick();
             drift.compare(next);
         });
     }
@@ -139,6 +147,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
         if (gone != null && gone == network) {
             network = null;
             gone.answerLater(DriftWatch.SUBJECT, null);
+            gone.answerLater(PendingRevocations.SUBJECT, null);
             timers.forEach(timer -> timer.cancel(false));
             timers.clear();
             openGate();
@@ -186,13 +195,15 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
 
     /** Settings come first, so that a plug-in starts with them; its own scope is there only when it runs. */
     private void catchUp(boolean retries) {
+        boolean hasReleasedKeys = revocations.reconcile();
         if (!log.isAvailable()) {
             return;
         }
         long version = log.version();
-        if (retries || !scopes().stream().allMatch(scope -> applier.isCurrent(scope, version))) {
-            Map<String, Entry> entries = log.entries();
-            applier.retain(entries.keySet());
+        if (retries || hasReleasedKeys || !scopes().stream().allMatch(scope -> applier.isCurrent(scope, version))) {
+            Map<String, Entry> all = log.entries();
+            applier.retain(all.keySet());
+            Map<String, Entry> entries = revocations.withoutRevoked(all);
             builtIn.forEach(scope -> apply(scope, version, entries));
             offered.forEach(scope -> apply(scope, version, entries));
         }
@@ -252,6 +263,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     @Override
     public List<Condition> conditions() {
         List<Condition> all = new ArrayList<>(drift.conditions());
+        all.addAll(revocations.conditions());
         applier.failures().entrySet().stream()
                 .findFirst()
                 .ifPresent(first -> all.add(new Condition(
@@ -284,7 +296,39 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     public CompletionStage<Long> change(String author, String scope, Map<String, String> values) {
         Map<String, String> paths = new HashMap<>();
         values.forEach((key, value) -> paths.put(scope + "/" + key, value));
-        return submit(() -> revisions.commit(author, paths));
+        return on(thread, () -> {
+                    if (isJoining()) {
+                        throw new IllegalStateException(PendingRevocations.NOT_JOINED);
+                    }
+                    return revocations.commitAll(paths.keySet());
+                })
+                .thenCompose(committed -> submit(() -> revisions.commit(author, paths)));
+    }
+
+    @Override
+    public boolean requiresLog(String scope, String key) {
+        return (log.isAvailable() || isJoining()) && !localKeys().contains(scope + "/" + key);
+    }
+
+    /** Whether the Raft plug-in runs, but the node is not a member. Its values may be outdated then. */
+    private boolean isJoining() {
+        PluginRegistry plugins = registry;
+        return !log.isAvailable()
+                && !log.isUnsupported()
+                && plugins != null
+                && plugins.plugins().stream()
+                        .anyMatch(view -> view.name().equals(RAFT)
+                                && (view.state() == PluginView.State.ACTIVE
+                                        || view.state() == PluginView.State.FAILED));
+    }
+
+    @Override
+    public CompletionStage<Revoked> revoke(String author, String scope, String key) {
+        return on(thread, () -> revocations.revoke(author, scope + "/" + key, network()));
+    }
+
+    private synchronized PeerNetwork network() {
+        return network;
     }
 
     @Override

@@ -60,6 +60,19 @@ class ClusterConfigFormatTest {
                 .isFalse();
     }
 
+    @FormatSample(
+            file = "cluster-configuration/revocations.txt",
+            writers = {PendingRevocations.class, Revocation.class})
+    void revocations(Sample sample, @TempDir Path data) throws IOException {
+        Revocation revocation = new Revocation("users/a \"b\"", -7, 3, "author", "hash");
+        RevocationNode node = new RevocationNode(data, new RevocationNode.Cluster());
+        byte[] request = revocation.encode().getBytes(UTF_8);
+        sample.add("request " + PendingRevocations.SUBJECT, request);
+        sample.add("response " + PendingRevocations.SUBJECT, node.revocations.answer(request));
+        sample.addProperties(data, "config/pending-revocations");
+        assertThat(Revocation.decode(revocation.encode())).isEqualTo(revocation);
+    }
+
     @FormatSample(file = "cluster-configuration/changes.txt", writers = ClusterConfigSync.class)
     void changes(Sample sample, @TempDir Path directory) throws IOException {
         TestNode.Log log = new TestNode.Log();

@@ -6,14 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,6 +68,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     private static final String NAME = "rmqtt-auth-file";
     private static final Logger LOG = LoggerFactory.getLogger(FileAuth.class);
     private static final long LOOK_MILLIS = 100;
+    private static final long RETRY_SECONDS = 2;
     private static final int MOST_PROBLEMS = 20;
 
     /** The attribute that tells by which hash a client was let in. */
@@ -86,6 +90,12 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     private volatile boolean toleratesStrangers;
 
     private volatile boolean allowsCertificates;
+
+    /** Removed users that the password file and the overrides still have. Changed under the lock. */
+    private final Set<String> unpersisted = ConcurrentHashMap.newKeySet();
+
+    /** Why they could not be removed there; empty if nothing has failed. */
+    private volatile String persistFailure = "";
 
     private final FileAuthorizer authorizer = new FileAuthorizer();
     private final List<ServiceRegistration<ConfigScope>> scopes;
@@ -109,6 +119,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
                 .map(scope -> context.registerService(ConfigScope.class, scope, null))
                 .toList();
         watcher.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        watcher.scheduleWithFixedDelay(this::retryRemovals, RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
     }
 
     @Modified
@@ -182,21 +193,30 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             }
         });
         overrides.put(changes, parsed);
+        unpersisted.removeAll(changes.keySet());
+        if (unpersisted.isEmpty()) {
+            persistFailure = "";
+        }
         if (users == null || watched.isUnchanged()) {
             Map<String, PasswordFile.User> now = overrides.over(parsed);
             configured = parsed;
-            users = now;
-            hashes = now.entrySet().stream()
-                    .collect(Collectors.toUnmodifiableMap(
-                            Map.Entry::getKey, user -> user.getValue().hash()));
-            verifier.retain(now.values());
-            services.changed();
+            publish(now);
             LOG.info(
                     "Loaded password file {}: {} users{}",
                     file.path(),
-                    now.size(),
+                    users.size(),
                     wrong.get() == 0 ? "" : ", " + wrong + " invalid lines");
         }
+    }
+
+    private void publish(Map<String, PasswordFile.User> stored) {
+        Map<String, PasswordFile.User> now = new HashMap<>(stored);
+        now.keySet().removeAll(unpersisted);
+        users = now;
+        hashes = now.entrySet().stream().collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, user -> user.getValue()
+                .hash()));
+        verifier.retain(now.values());
+        services.changed();
     }
 
     private Map<String, PasswordFile.User> read(boolean isEdit, Consumer<String> problems) throws IOException {
@@ -326,22 +346,52 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         if (file == null) {
             throw new IOException(services.trouble());
         }
+        changes.forEach(PasswordFile::check);
+        boolean wasThere =
+                changes.keySet().stream().anyMatch(name -> users().containsKey(name) || unpersisted.contains(name));
+        // a removal takes effect before any write, which may fail or hang
+        if (unpersisted.addAll(changes.keySet().stream()
+                .filter(name -> changes.get(name) == null && users().containsKey(name))
+                .toList())) {
+            publish(users);
+        }
         try {
-            boolean wasThere = changes.keySet().stream().anyMatch(users()::containsKey);
             try {
                 wasThere |= file.put(changes);
-            } catch (FileSystemException e) {
-                if (Files.exists(file.path()) && !Files.isReadable(file.path())) {
+            } catch (IOException e) {
+                boolean mayOverride = e instanceof FileSystemException
+                        || changes.values().stream().allMatch(Objects::isNull);
+                if (!mayOverride || (Files.exists(file.path()) && !Files.isReadable(file.path()))) {
                     throw e;
                 }
-                LOG.info(
-                        "Failed to write password file {}; persisting the change in the data directory",
-                        file.describe(e));
+                if (persistFailure.isEmpty()) {
+                    LOG.info(
+                            "Failed to write password file {}; persisting the change in the data directory",
+                            file.describe(e));
+                }
             }
             load(changes);
             return wasThere;
         } catch (IOException e) {
-            throw new IOException(file.describe(e), e);
+            if (changes.keySet().stream().noneMatch(name -> changes.get(name) == null && unpersisted.contains(name))) {
+                throw new IOException(file.describe(e), e);
+            }
+            persistFailure =
+                    "The removal of a user is in effect but not persisted, so a restart may undo it; retrying: "
+                            + file.describe(e);
+            throw new IOException(persistFailure, e);
+        }
+    }
+
+    synchronized void retryRemovals() {
+        Map<String, String> removals = new HashMap<>();
+        unpersisted.forEach(name -> removals.put(name, null));
+        try {
+            if (!removals.isEmpty()) {
+                edit(removals);
+            }
+        } catch (IOException e) {
+            LOG.debug("Failed to persist the removal of users again", e);
         }
     }
 
@@ -397,8 +447,10 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     @Override
     public List<Condition> conditions() {
-        String rejection = authorizer.rejection();
-        return rejection.isEmpty() ? List.of() : List.of(new Condition(AlarmKind.CONFIGURATION, "acl_file", rejection));
+        return Stream.of(Map.entry("acl_file", authorizer.rejection()), Map.entry("password_file", persistFailure))
+                .filter(problem -> !problem.getValue().isEmpty())
+                .map(problem -> new Condition(AlarmKind.CONFIGURATION, problem.getKey(), problem.getValue()))
+                .toList();
     }
 
     @Override

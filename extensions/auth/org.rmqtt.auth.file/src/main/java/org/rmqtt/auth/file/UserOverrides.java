@@ -8,12 +8,16 @@ import java.util.Objects;
 import org.rmqtt.support.hash.HashKind;
 import org.rmqtt.support.toml.Canonical;
 import org.rmqtt.support.toml.StateFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The changes to users that a read-only password file cannot hold. Each stays in force until the user's line in that file is
  * edited. Not thread-safe; calls block.
  */
 final class UserOverrides {
+    private static final Logger LOG = LoggerFactory.getLogger(UserOverrides.class);
+
     /** By user name: the digest of the hash in the password file, a space, and the new hash or nothing. */
     private final StateFile file;
 
@@ -31,7 +35,12 @@ final class UserOverrides {
         boolean isEdited = removeReplaced(stored, configured);
         // a file that is empty or missing for a moment must not bring deleted users back
         if (isEdited && !configured.isEmpty()) {
-            file.write(stored);
+            try {
+                file.write(stored);
+            } catch (IOException e) {
+                // the edit may remove a user, so it applies on a full disk too
+                LOG.warn("Failed to write {}; retrying at the next change: {}", file.path(), e.toString());
+            }
         }
         return apply(stored, configured);
     }

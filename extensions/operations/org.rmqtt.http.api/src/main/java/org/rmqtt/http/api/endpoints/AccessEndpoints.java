@@ -2,7 +2,6 @@ package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,7 +140,7 @@ public final class AccessEndpoints {
         String name = body.required("username");
         String password = body.required("password");
         String hash = AccessActions.checked(() -> actions.users().hash(password));
-        return changes.isShared(USERS, name)
+        return changes.requiresLog(USERS, name)
                 ? changes.commit(request.caller(), USERS, Map.of(name, hash))
                 : changes.onEachNode("user.set", Json.of("username", name, "hash", hash));
     }
@@ -165,7 +164,7 @@ public final class AccessEndpoints {
             }
             secrets.addProperty(name, generated.secret());
         }
-        CompletionStage<Reply> stored = names.stream().allMatch(name -> changes.isShared(USERS, name))
+        CompletionStage<Reply> stored = names.stream().allMatch(name -> changes.requiresLog(USERS, name))
                 ? changes.commit(request.caller(), USERS, hashes)
                 : changes.onEachNode("users.set", Json.of("hashes", Json.GSON.toJsonTree(hashes)));
         return stored.thenApply(reply -> {
@@ -175,12 +174,15 @@ public final class AccessEndpoints {
         });
     }
 
-    /** A user that this node does not have may have been added to another node's file by hand. */
+    /** A user that this node does not have may have been added to another node's file by hand, or while this node was partitioned off. */
     private CompletionStage<Reply> removeUser(Request request) {
         String name = request.asked("username");
-        return changes.isShared(USERS, name) && actions.allUsers().containsKey(name)
-                ? changes.commit(request.caller(), USERS, Collections.singletonMap(name, null))
-                : changes.onEachNode("user.set", Json.of("username", name));
+        boolean requiresLog = changes.requiresLog(USERS, name);
+        if (requiresLog && actions.allUsers().containsKey(name)) {
+            return changes.revoke(request.caller(), USERS, name);
+        }
+        CompletionStage<Reply> removed = changes.onEachNode("user.set", Json.of("username", name));
+        return requiresLog ? removed.thenCompose(found -> changes.revoke(request.caller(), USERS, name)) : removed;
     }
 
     private CompletionStage<Reply> setRules(Request request) {

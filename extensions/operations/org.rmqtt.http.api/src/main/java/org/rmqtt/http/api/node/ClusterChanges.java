@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -71,6 +72,30 @@ public final class ClusterChanges {
     public boolean isShared(String scope, String key) {
         ClusterConfig now = config.get();
         return now != null && now.isShared(scope, key);
+    }
+
+    /** Whether a change that grants access must be {@linkplain #commit committed}, even if this node cannot do that now. */
+    public boolean requiresLog(String scope, String key) {
+        ClusterConfig now = config.get();
+        return now != null && now.requiresLog(scope, key);
+    }
+
+    /** Removes a key that grants access. Without a quorum, the reply has {@code pending} instead of a version. */
+    public CompletionStage<Reply> revoke(Caller caller, String scope, String key) {
+        CompletionStage<ClusterConfig.Revoked> revoked = config().revoke(author(caller), scope, key);
+        return revoked.handle((outcome, failure) -> failure == null && outcome.version() == 0
+                        ? CompletableFuture.completedFuture(pending(outcome))
+                        : report(revoked.thenApply(ClusterConfig.Revoked::version)))
+                .thenCompose(reply -> reply);
+    }
+
+    private Reply pending(ClusterConfig.Revoked outcome) {
+        Map<Long, String> failures = new TreeMap<>(outcome.peerFailures());
+        failures.put(queries.self(), outcome.localFailure());
+        JsonArray nodes = new JsonArray();
+        failures.forEach((node, failure) -> nodes.add(
+                failure.isEmpty() ? Json.of("node_id", node, "result", "ok") : NodeAnswers.trouble(node, failure)));
+        return Reply.json(Json.of("pending", true, "nodes", nodes));
     }
 
     /** Asks each node to make a change by itself. */

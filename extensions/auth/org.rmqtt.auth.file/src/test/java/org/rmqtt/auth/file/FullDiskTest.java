@@ -1,0 +1,82 @@
+package org.rmqtt.auth.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.rmqtt.support.hash.GeneratedSecret;
+import org.rmqtt.test.support.format.Stub;
+
+/** Users are removed even if nothing can be written. */
+class FullDiskTest {
+    private static final String HASH = new GeneratedSecret().hash();
+
+    @TempDir
+    Path directory;
+
+    private Path passwd;
+    private Path overrides;
+    private FileAuth auth;
+
+    @BeforeEach
+    void start() throws IOException {
+        passwd = Files.writeString(directory.resolve("passwd"), "pump:" + HASH + "\nvalve:" + HASH + "\n");
+        overrides = directory.resolve("config/users");
+        BundleContext context = Stub.of(
+                BundleContext.class,
+                Map.of("getProperty", directory.toString(), "registerService", Stub.of(ServiceRegistration.class)));
+        auth = new FileAuth(context, Map.of("password_file", passwd.toString()));
+    }
+
+    @AfterEach
+    void stop() {
+        auth.deactivate();
+    }
+
+    /** Occupies the name of the temporary file, which stops root too. Deleting the result ends the failure. */
+    private static Path failWrites(Path file) throws IOException {
+        return Files.createDirectories(file.resolveSibling(file.getFileName() + ".new/occupied"));
+    }
+
+    @Test
+    void aRemovalTakesEffectAtOnceAndIsPersistedLater() throws IOException {
+        Path obstacle = failWrites(passwd);
+        failWrites(overrides);
+
+        assertThatIOException().isThrownBy(() -> auth.remove("pump")).withMessageContaining("not persisted");
+        assertThatIOException().isThrownBy(() -> auth.put("pump", new GeneratedSecret().hash()));
+        auth.modified(Map.of("password_file", passwd.toString()));
+
+        assertThat(auth.all()).containsOnlyKeys("valve");
+        assertThat(auth.conditions()).singleElement().asString().contains(passwd.toString());
+
+        Files.delete(obstacle);
+        auth.retryRemovals();
+
+        assertThat(passwd).content().doesNotContain("pump");
+        assertThat(auth.conditions()).isEmpty();
+        auth.put("pump", HASH);
+        assertThat(auth.all()).containsOnlyKeys("pump", "valve");
+    }
+
+    @Test
+    void anEditOfTheFileAppliesAlthoughAnOverrideCannotBeDropped() throws IOException {
+        failWrites(passwd);
+        auth.put("pump", new GeneratedSecret().hash());
+        failWrites(overrides);
+
+        Files.writeString(passwd, "valve:" + HASH + "\n");
+        auth.modified(Map.of("password_file", passwd.toString()));
+
+        assertThat(auth.all()).containsOnlyKeys("valve");
+    }
+}

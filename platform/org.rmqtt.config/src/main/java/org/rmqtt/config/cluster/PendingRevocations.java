@@ -1,0 +1,336 @@
+package org.rmqtt.config.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.config.ClusterConfig.Revoked;
+import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.config.SettingsLog;
+import org.rmqtt.api.config.SettingsLog.Entry;
+import org.rmqtt.api.operation.AlarmKind;
+import org.rmqtt.api.operation.AlarmSource.Condition;
+import org.rmqtt.support.toml.StateFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The revocations that are in effect on this node, and not yet in the log. Each node that has one tries to commit it, so it outlives the
+ * node on which it was requested. Confined to one thread, except for {@link #conditions}.
+ */
+public final class PendingRevocations {
+    static final String SUBJECT = "rmqtt-config.revoke";
+    static final String NOT_JOINED =
+            "this node has not joined its Raft cluster; the change needs a quorum, so send it to a member or try again later";
+
+    private static final Logger LOG = LoggerFactory.getLogger(PendingRevocations.class);
+    private static final int MAX_PENDING = 10_000;
+    private static final int MAX_CHARS = 4 << 20;
+    private static final long PEER_TIMEOUT_SECONDS = 3;
+
+    /** A command that has timed out may still be queued, so a long outage must not produce many. */
+    private static final int MAX_BACKOFF_TICKS = 30;
+
+    private final StateFile file;
+    private final SettingsLog log;
+    private final Supplier<List<ConfigScope>> scopes;
+    private final Executor thread;
+    private final NavigableMap<String, Revocation> pending = new ConcurrentSkipListMap<>();
+
+    /** The versions of those that are committed. They stay pending while this node's replica has the older value. */
+    private final Map<Revocation, Long> committed = new HashMap<>();
+
+    private boolean isLoaded;
+    private boolean isUnsaved;
+    private boolean hasReleasedKeys;
+    private boolean isCommitting;
+    private long seenVersion = -1;
+    private int backoffTicks = 1;
+    private int ticksLeft = 1;
+
+    /** Whether a pending revocation has met a cluster without a quorum. */
+    private volatile boolean isOverdue;
+
+    PendingRevocations(Path dataDirectory, SettingsLog log, Supplier<List<ConfigScope>> scopes, Executor thread) {
+        file = fileIn(dataDirectory);
+        this.log = log;
+        this.scopes = scopes;
+        this.thread = thread;
+    }
+
+    private static StateFile fileIn(Path dataDirectory) {
+        return new StateFile(dataDirectory.resolve("config").resolve("pending-revocations"));
+    }
+
+    /** The keys whose revocations a data directory holds. */
+    public static Set<String> persistedIn(Path dataDirectory) throws IOException {
+        return fileIn(dataDirectory).read().keySet();
+    }
+
+    /** Applies a removal here and on each reachable node, and tries to commit it. */
+    CompletionStage<Revoked> revoke(String author, String path, @Nullable PeerNetwork network) {
+        Optional<ConfigScope> scope = scopeOf(path);
+        scope.ifPresent(running -> running.check(removal(path)));
+        Revocation revocation = new Revocation(
+                path,
+                ThreadLocalRandom.current().nextLong(),
+                log.isAvailable() ? log.version() : Revocation.UNKNOWN_VERSION,
+                author,
+                scope.map(running -> running.values().get(keyOf(path))).orElse(""));
+        Map<Long, CompletableFuture<String>> answers = network == null ? Map.of() : broadcast(revocation, network);
+        String localFailure = accept(revocation);
+        CompletableFuture<Long> attempt = commit(revocation).exceptionally(noQuorum -> 0L);
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
+                .thenCombine(attempt, (answered, version) -> {
+                    Map<Long, String> peerFailures = new TreeMap<>();
+                    answers.forEach((node, answer) -> peerFailures.put(node, answer.join()));
+                    return new Revoked(version, localFailure, peerFailures);
+                });
+    }
+
+    private static Map<Long, CompletableFuture<String>> broadcast(Revocation revocation, PeerNetwork network) {
+        byte[] request = revocation.encode().getBytes(UTF_8);
+        Map<Long, CompletableFuture<String>> answers = new HashMap<>();
+        for (long node : network.peers()) {
+            answers.put(
+                    node,
+                    network.ask(node, SUBJECT, request)
+                            .toCompletableFuture()
+                            .thenApply(failure -> new String(failure, UTF_8))
+                            .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                            .exceptionally(unreachable -> "the node is unreachable or runs an earlier release; "
+                                    + "it applies the removal when that is committed"));
+        }
+        return answers;
+    }
+
+    /** Accepts the revocation of another node; the response is the failure, or empty. */
+    byte[] answer(byte[] request) {
+        Revocation revocation = Revocation.decode(new String(request, UTF_8));
+        // a late request must not remove a key that has been set again
+        return (isInHistory(revocation) ? "" : accept(revocation)).getBytes(UTF_8);
+    }
+
+    private String accept(Revocation revocation) {
+        load();
+        String failure = enforce(revocation);
+        long chars = pending.values().stream().mapToLong(Revocation::chars).sum() + revocation.chars();
+        if (pending.size() >= MAX_PENDING || chars > MAX_CHARS) {
+            return "too many removals await a quorum; repeat this one when the cluster has a quorum";
+        }
+        pending.put(revocation.path(), revocation);
+        isUnsaved = true;
+        save();
+        return failure;
+    }
+
+    /** Gives the failure, or an empty string. */
+    private String enforce(Revocation revocation) {
+        String path = revocation.path();
+        try {
+            Optional<ConfigScope> scope = scopeOf(path);
+            if (scope.isPresent() && scope.get().values().containsKey(keyOf(path))) {
+                scope.get().apply(removal(path));
+            }
+            return "";
+        } catch (IOException | RuntimeException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    /**
+     * Forgets what the log has, and enforces the rest, also in a plug-in that has just started.
+     *
+     * @return whether the log's entries apply to more keys than after the previous call
+     */
+    boolean reconcile() {
+        load();
+        long version = log.isAvailable() ? log.version() : -1;
+        boolean hasProgressed = version > seenVersion;
+        seenVersion = version;
+        if (hasProgressed && !pending.isEmpty()) {
+            Map<String, Entry> entries = log.entries();
+            forget(pending.values().stream()
+                    .filter(each -> isReplicated(each) || isRemovedSince(entries.get(each.path()), each.version()))
+                    .toList());
+            commitNext();
+        }
+        pending.values().forEach(this::enforce);
+        boolean hasReleased = hasReleasedKeys;
+        hasReleasedKeys = false;
+        return hasReleased;
+    }
+
+    private boolean isReplicated(Revocation revocation) {
+        return log.version() >= committed.getOrDefault(revocation, Long.MAX_VALUE);
+    }
+
+    private static boolean isRemovedSince(@Nullable Entry entry, long version) {
+        return entry != null && entry.value() == null && entry.version() > version;
+    }
+
+    private boolean isInHistory(Revocation revocation) {
+        return log.isAvailable()
+                && log.history().stream()
+                        .anyMatch(revision -> revision.version() > revocation.version()
+                                && revision.changes().contains(revocation.change()));
+    }
+
+    /** The entries that this node may apply: those of revoked keys would give access back. */
+    Map<String, Entry> withoutRevoked(Map<String, Entry> entries) {
+        Map<String, Entry> rest = new HashMap<>(entries);
+        rest.keySet().removeAll(pending.keySet());
+        return rest;
+    }
+
+    /** Commits the revocations of keys that are about to be set again, which would otherwise be removed afterwards. */
+    CompletableFuture<Void> commitAll(Collection<String> paths) {
+        List<CompletableFuture<Long>> commits = new ArrayList<>();
+        for (String path : paths) {
+            Revocation revocation = pending.get(path);
+            if (revocation != null) {
+                commits.add(commit(revocation));
+            }
+        }
+        return CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Retries what has failed; called periodically. */
+    void tick() {
+        save();
+        if (!pending.isEmpty() && --ticksLeft <= 0) {
+            backoffTicks = Math.min(2 * backoffTicks, MAX_BACKOFF_TICKS);
+            ticksLeft = backoffTicks;
+            commitNext();
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the next tick retries
+    private void commitNext() {
+        Optional<Revocation> next = pending.values().stream()
+                .filter(each -> !committed.containsKey(each))
+                .findFirst();
+        if (!isCommitting && next.isPresent()) {
+            isCommitting = true;
+            commit(next.get())
+                    .whenCompleteAsync(
+                            (version, failure) -> {
+                                isCommitting = false;
+                                if (failure == null) {
+                                    commitNext();
+                                }
+                            },
+                            thread);
+        }
+    }
+
+    private CompletableFuture<Long> commit(Revocation revocation) {
+        CompletionStage<Long> appended = log.isAvailable()
+                ? log.append(revocation.id(), revocation.author(), List.of(revocation.change()))
+                : CompletableFuture.failedFuture(new IllegalStateException(NOT_JOINED));
+        return appended.toCompletableFuture()
+                .whenCompleteAsync(
+                        (version, failure) -> {
+                            if (failure == null) {
+                                committed.put(revocation, version);
+                                forget(isReplicated(revocation) ? List.of(revocation) : List.of());
+                            } else if (pending.containsKey(revocation.path())) {
+                                isOverdue = true;
+                            }
+                        },
+                        thread);
+    }
+
+    private void forget(List<Revocation> replicated) {
+        for (Revocation revocation : replicated) {
+            if (pending.remove(revocation.path(), revocation)) {
+                isUnsaved = true;
+                hasReleasedKeys = true;
+            }
+        }
+        committed.keySet().removeIf(each -> !each.equals(pending.get(each.path())));
+        if (committed.size() == pending.size()) {
+            isOverdue = false;
+            backoffTicks = 1;
+            ticksLeft = 1;
+        }
+        save();
+    }
+
+    private void load() {
+        if (!isLoaded) {
+            isLoaded = true;
+            try {
+                file.read().forEach((path, encoded) -> pending.put(path, Revocation.decode(encoded)));
+            } catch (IOException | RuntimeException e) {
+                LOG.error(
+                        "Failed to read {}; repeat the removals that were made without a quorum: {}",
+                        file.path(),
+                        e.toString());
+            }
+        }
+    }
+
+    private void save() {
+        if (!isUnsaved) {
+            return;
+        }
+        try {
+            if (pending.isEmpty()) {
+                Files.deleteIfExists(file.path());
+            } else {
+                file.write(pending.values().stream().collect(Collectors.toMap(Revocation::path, Revocation::encode)));
+            }
+            isUnsaved = false;
+        } catch (IOException e) {
+            LOG.debug("Failed to write {}; retrying", file.path(), e);
+        }
+    }
+
+    List<Condition> conditions() {
+        Map.Entry<String, Revocation> first = pending.firstEntry();
+        return first == null || !isOverdue
+                ? List.of()
+                : List.of(
+                        new Condition(
+                                AlarmKind.CONFIGURATION,
+                                "revocations",
+                                "The removal of " + first.getKey() + (pending.size() > 1 ? " and other keys" : "")
+                                        + " is in effect on this node, but not committed; check that the cluster has a quorum"));
+    }
+
+    private Optional<ConfigScope> scopeOf(String path) {
+        return scopes.get().stream()
+                .filter(scope -> path.startsWith(scope.name() + "/"))
+                .findAny();
+    }
+
+    private static String keyOf(String path) {
+        return path.substring(path.indexOf('/') + 1);
+    }
+
+    private static Map<String, String> removal(String path) {
+        return Collections.singletonMap(keyOf(path), null);
+    }
+}
