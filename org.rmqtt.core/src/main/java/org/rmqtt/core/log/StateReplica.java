@@ -46,7 +46,6 @@ public final class StateReplica implements StateMachine, StateLog {
     private static final StateObserver NOBODY = new StateObserver() {};
     private static final int MAX_TRIES = 3;
     private static final long CATCH_UP_MILLIS = 10_000;
-    private static final int MAX_REPEATED = 10_000;
 
     /** The least time between two complaints about the clock: one minute. */
     private static final long AHEAD_PAUSE = 60_000_000_000L;
@@ -57,7 +56,6 @@ public final class StateReplica implements StateMachine, StateLog {
     private final AtomicLong ahead = new AtomicLong();
     private final AtomicLong submits = new AtomicLong();
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
-    private final Set<Long> repeated = ConcurrentHashMap.newKeySet();
     private final Object lock = new Object();
     private final DigestHistory digests = new DigestHistory();
     private final List<Answer> answers = new ArrayList<>();
@@ -76,7 +74,7 @@ public final class StateReplica implements StateMachine, StateLog {
     /** A log of an older release does not take it, and begins with a state of its own: then it means nothing any more. */
     private final AtomicReference<String> bookmark = new AtomicReference<>("");
 
-    private record Answer(CommandCodec.Entry entry, CommandReply reply) {}
+    private record Answer(CommandCodec.Entry entry, long index, CommandReply reply) {}
 
     private record Pending(Command command, byte[] bytes, ReplyHandler reply, int tries, boolean mayResend) {
         Pending retried() {
@@ -186,7 +184,7 @@ public final class StateReplica implements StateMachine, StateLog {
             digests.add(index, state.digest());
         }
         if (entry != null && entry.instance() == instance) {
-            answers.add(new Answer(entry, reply));
+            answers.add(new Answer(entry, applied, reply));
         }
     }
 
@@ -194,7 +192,7 @@ public final class StateReplica implements StateMachine, StateLog {
     public void entryApplied() {
         insideEntry = false;
         for (Answer answer : answers) {
-            answer(answer.entry(), answer.reply());
+            answer(answer.entry(), answer.index(), answer.reply());
         }
         if (!answers.isEmpty()) {
             committedNanos = env.nanoTime();
@@ -202,19 +200,12 @@ public final class StateReplica implements StateMachine, StateLog {
         answers.clear();
     }
 
-    private void answer(CommandCodec.Entry entry, CommandReply reply) {
+    private void answer(CommandCodec.Entry entry, long index, CommandReply reply) {
         if (reply instanceof CommandReply.Refused refused && refused.reason() == Reason.CLOCK_AHEAD) {
             clockRefused(entry.command());
         }
         Pending waiting = pending.remove(entry.submit());
         if (waiting != null) {
-            if (waiting.tries() > 1) {
-                // the first submit may be applied too, and is no orphan then
-                if (repeated.size() >= MAX_REPEATED) {
-                    repeated.clear();
-                }
-                repeated.add(entry.submit());
-            }
             try {
                 waiting.reply().onReply(reply);
             } catch (RuntimeException e) {
@@ -223,9 +214,8 @@ public final class StateReplica implements StateMachine, StateLog {
                         entry.command().getClass().getSimpleName(),
                         e);
             }
-        } else if (repeated.remove(entry.submit())) {
-            LOG.debug("A retried command was applied twice");
-        } else if (reply instanceof CommandReply.Claimed granted && watcher != null) {
+        } else if (reply instanceof CommandReply.Claimed granted && granted.epoch() == index && watcher != null) {
+            // with an earlier epoch it is a retry of a claim that still holds, and whose grant has been handled
             watcher.orphaned((Command.Claim) entry.command(), granted);
         }
     }
@@ -416,17 +406,20 @@ public final class StateReplica implements StateMachine, StateLog {
     }
 
     private void fail(long number, Failure failure) {
-        Pending failed = pending.remove(number);
-        if (failed == null) {
+        Pending waiting = pending.get(number);
+        if (failure == Failure.UNKNOWN && waiting != null && waiting.tries() < MAX_TRIES && waiting.mayResend()) {
+            // it stays in the map, because the applier may be answering an earlier attempt
+            if (!pending.replace(number, waiting, waiting.retried())) {
+                fail(number, failure);
+            } else if (waiting.command() instanceof Command.Claim) {
+                resendClaim(number, waiting.bytes());
+            } else {
+                send(number, waiting.bytes());
+            }
             return;
         }
-        if (failure == Failure.UNKNOWN && failed.tries() < MAX_TRIES && failed.mayResend()) {
-            pending.put(number, failed.retried());
-            if (failed.command() instanceof Command.Claim) {
-                resendClaim(number, failed.bytes());
-            } else {
-                send(number, failed.bytes());
-            }
+        Pending failed = pending.remove(number);
+        if (failed == null) {
             return;
         }
         if (!LocalLog.mayBeRefused(failed.command())) {

@@ -23,6 +23,7 @@ import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandCodec;
 import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.StateObserver;
 
 class StateReplicaTest {
     private final StateReplica replica = new StateReplica(SystemEnvironment.INSTANCE);
@@ -102,6 +103,40 @@ class StateReplicaTest {
     void whatALeaderHasSaidOfADeadNodeIsNotSaidAgainToTheNextLeader() {
         assertThat(timesSubmitted(new Command.NodeDown(new NodeRef(2, 5), 1000)))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aClaimIsOrphanedOnlyIfItIsGrantedAnewWhileNobodyWaits() {
+        List<Long> orphaned = new ArrayList<>();
+        replica.observe(new StateObserver() {}, new StateReplica.Watcher() {
+            @Override
+            public void replaced(BrokerState before, BrokerState now) {
+                throw new AssertionError("no snapshot is installed");
+            }
+
+            @Override
+            public void orphaned(Command.Claim claim, CommandReply.Claimed granted) {
+                orphaned.add(granted.epoch());
+            }
+        });
+        NodeRef node = new NodeRef(1, 1);
+        Command.Claim claim = new Command.Claim(node, "c", 1, true, 0, null, 10, 0);
+        byte[] attempt = CommandCodec.encode(new CommandCodec.Entry(claim, replica.instance(), 1));
+        replica.apply(entry(new Command.NodeUp(1, 7, BrokerState.FIRST_LEVEL, BrokerState.LEVEL, 0)), 0);
+        replica.use(new Leaderless());
+        replica.submit(claim, replies::add);
+
+        for (int i = 0; i < 3; i++) {
+            replica.apply(attempt, 0);
+            replica.entryApplied();
+        }
+        assertThat(replies).singleElement().isInstanceOf(CommandReply.Claimed.class);
+        assertThat(orphaned).as("the client is connected, and has its will").isEmpty();
+
+        replica.apply(entry(new Command.Disconnected(node, "c", 2, 0, false, 0)), 0);
+        replica.apply(attempt, 0);
+        replica.entryApplied();
+        assertThat(orphaned).containsExactly(replica.applied());
     }
 
     @ParameterizedTest
