@@ -65,7 +65,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     private final Witnesses witnesses;
     private final UnreplicatedData unreplicated;
     private final DiskReports diskReports;
-    private final DiskWithdrawal withdrawal;
+    private final Withdrawal withdrawal;
     private final DiskMonitor disks;
     private final QueueConflicts conflicts;
     private final MemberReadiness readiness;
@@ -124,7 +124,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
 
         // disks and status
         diskReports = new DiskReports(parts, replica, hub, inboxes, this::isServingWithin);
-        withdrawal = new DiskWithdrawal(parts, state, diskReports);
+        withdrawal = new Withdrawal(parts, state, diskReports, hub, replica);
         disks = new DiskMonitor(thread, parts.nodeDelivery().journal(), state, diskReports, withdrawal);
         conflicts = new QueueConflicts(id, parts.registry(), replica, inboxes, operations);
         CommitProbe probe = new CommitProbe(env, replica, parts.log());

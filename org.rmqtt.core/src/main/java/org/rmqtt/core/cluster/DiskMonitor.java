@@ -26,7 +26,7 @@ public final class DiskMonitor {
     private final NodeJournal nodeJournal;
     private final MemberState state;
     private final DiskReports reports;
-    private final DiskWithdrawal withdrawal;
+    private final Withdrawal withdrawal;
     private final DiskWatch journal = new DiskWatch();
     private final DiskWatch log = new DiskWatch();
 
@@ -41,7 +41,7 @@ public final class DiskMonitor {
             NodeJournal nodeJournal,
             MemberState state,
             DiskReports reports,
-            DiskWithdrawal withdrawal) {
+            Withdrawal withdrawal) {
         this.thread = thread;
         this.nodeJournal = nodeJournal;
         this.state = state;

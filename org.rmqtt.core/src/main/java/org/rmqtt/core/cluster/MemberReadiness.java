@@ -19,7 +19,7 @@ final class MemberReadiness {
     private final ScheduledExecutorService thread;
     private final MemberState state;
     private final RetainedSync retained;
-    private final DiskWithdrawal withdrawal;
+    private final Withdrawal withdrawal;
     private final QueueConflicts conflicts;
     private final CommitProbe probe;
     private volatile Supplier<String> plugIn = () -> "";
@@ -29,7 +29,7 @@ final class MemberReadiness {
             ScheduledExecutorService thread,
             MemberState state,
             RetainedSync retained,
-            DiskWithdrawal withdrawal,
+            Withdrawal withdrawal,
             QueueConflicts conflicts,
             CommitProbe probe) {
         this.thread = thread;

@@ -170,15 +170,18 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
     }
 
     private static Runnable oneWay(SimNetwork network, long from, long to, Dice dice) {
+        if (from == to) {
+            return network.blockPort(from, dice.oneIn(2));
+        }
         List<Runnable> heal = new ArrayList<>();
         int ports = dice.below(3);
-        if (from != to && ports != 0) {
+        if (ports != 0) {
             heal.add(network.cutLanes(from, to));
             if (dice.oneIn(2)) {
                 network.reset(from, to);
             }
         }
-        if (from != to && ports != 1) {
+        if (ports != 1) {
             heal.add(network.cutLog(from, to));
         }
         return () -> heal.forEach(Runnable::run);

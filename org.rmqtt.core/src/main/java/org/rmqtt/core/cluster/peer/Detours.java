@@ -27,7 +27,7 @@ final class Detours implements PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.peer.Detours");
 
     /** A way has failed after so many probes without an answer. Counting them ignores the time in which this node is paused. */
-    private static final int MAX_MISSED = 3;
+    static final int MAX_MISSED = 3;
 
     /** Release b10a2f72 ignores this frame. It never answers, and so is sent nothing else on this lane. */
     private static final byte[] PROBE = {};
@@ -48,6 +48,7 @@ final class Detours implements PeerListener {
     private final PeerListener listener;
     private final List<Integer> lanes;
     private final Counters counters;
+    private final OneWayLinks oneWay = new OneWayLinks();
     private final Map<Long, Way> ways = new ConcurrentHashMap<>();
 
     /** The node through which each relayed lane of another node has come. */
@@ -93,12 +94,17 @@ final class Detours implements PeerListener {
         return ways.values().stream().filter(way -> way.via.get() != DIRECT).count();
     }
 
+    OneWayLinks oneWay() {
+        return oneWay;
+    }
+
     // ---- probes
 
     /** Probes all nodes; called at a regular interval. */
     void probe() {
         List<Long> nodes = List.copyOf(network.peers());
         ways.keySet().retainAll(nodes);
+        oneWay.onRound(nodes);
         for (long node : nodes) {
             Way way = way(node);
             network.send(node, LANE, PROBE);
@@ -122,6 +128,7 @@ final class Detours implements PeerListener {
 
     private void answeredDirectly(long node) {
         Way way = way(node);
+        oneWay.onOutbound(node);
         way.hasAnswered = true;
         way.missedDirectly.set(0);
         if (way.via.getAndSet(DIRECT) != DIRECT) {
@@ -132,6 +139,7 @@ final class Detours implements PeerListener {
 
     private void answeredThrough(long via, long node) {
         Way way = way(node);
+        oneWay.onOutbound(node);
         if (way.missedDirectly.get() > MAX_MISSED && way.via.compareAndSet(DIRECT, via)) {
             LOG.warn("Node {} is not responding on the direct link; relaying through node {}", node, via);
             tellReady(node, true);
@@ -190,7 +198,10 @@ final class Detours implements PeerListener {
                 returnPaths.remove(PeerHub.laneKey(fromNode, lane));
             }
             listener.onFrame(fromNode, lane, frame);
-        } else if (frame.length < HEADER_BYTES) {
+            return;
+        }
+        oneWay.onInbound(fromNode);
+        if (frame.length < HEADER_BYTES) {
             network.reply(fromNode, LANE, ANSWER);
         } else if (frame[0] == PASS_ON) {
             Way next = ways.get(nodeOf(frame));
@@ -200,8 +211,10 @@ final class Detours implements PeerListener {
                             && network.send(nodeOf(frame), LANE, passedOn(fromNode, frame)),
                     frame);
         } else if (laneOf(frame) == LANE) {
+            oneWay.onInbound(nodeOf(frame));
             network.reply(fromNode, LANE, wrap(nodeOf(frame), LANE, ANSWER));
         } else {
+            oneWay.onInbound(nodeOf(frame));
             returnPaths.put(PeerHub.laneKey(nodeOf(frame), laneOf(frame)), fromNode);
             listener.onFrame(nodeOf(frame), laneOf(frame), frameOf(frame));
         }
@@ -234,6 +247,7 @@ final class Detours implements PeerListener {
 
     @Override
     public void onReceiveProgress(long fromNode, int lane) {
+        oneWay.onInbound(fromNode);
         listener.onReceiveProgress(fromNode, lane);
     }
 
@@ -241,6 +255,7 @@ final class Detours implements PeerListener {
     public void onSendProgress(long toNode, int lane) {
         // the direct link works, and a detour would send the frame again
         way(toNode).missedDirectly.set(0);
+        oneWay.onOutbound(toNode);
         listener.onSendProgress(toNode, lane);
     }
 

@@ -196,6 +196,12 @@ public final class PeerHub implements PeerListener, StateObserver {
         return current == null ? 0 : current.count();
     }
 
+    /** Whether connections with a node have worked only in the opposite direction for this long; any thread. */
+    public boolean isBlocked(long node, OneWayLinks.Direction direction, long millis) {
+        Detours current = network;
+        return current != null && current.oneWay().isBlocked(node, direction, millis);
+    }
+
     /** This node is part of a cluster with these nodes up; while nothing is applied. */
     public void join(NodeRef newOwn, Collection<NodeRef> up) {
         // frames are accepted as soon as the incarnation is set, and what they trigger must find the peers

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
@@ -52,6 +53,9 @@ public final class SimNetwork {
     private final int[][] logCuts = new int[MAX_NODES][MAX_NODES];
 
     private final int[][] laneCuts = new int[MAX_NODES][MAX_NODES];
+
+    /** How many faults block the connections that one node opens to the node port of another. */
+    private final int[][] blocks = new int[MAX_NODES][MAX_NODES];
 
     private final Map<Long, Port> ports = new TreeMap<>();
     private final List<Long> nodeIds;
@@ -153,6 +157,19 @@ public final class SimNetwork {
         return () -> laneCuts[(int) from][(int) to]--;
     }
 
+    /** A firewall drops the node port's connections to a node, or those from it; returns what removes that rule. */
+    public Runnable blockPort(long node, boolean isInbound) {
+        IntConsumer change = delta -> nodeIds.stream()
+                .filter(other -> other != node)
+                .forEach(other -> blocks[(int) (isInbound ? other : node)][(int) (isInbound ? node : other)] += delta);
+        change.accept(1);
+        return () -> change.accept(-1);
+    }
+
+    private boolean isAllowed(long client, long server) {
+        return blocks[(int) client][(int) server] == 0;
+    }
+
     boolean isLogOpen(long from, long to) {
         return cuts[(int) from][(int) to] + logCuts[(int) from][(int) to] == 0;
     }
@@ -167,8 +184,8 @@ public final class SimNetwork {
         return cuts[(int) from][(int) to] + laneCuts[(int) from][(int) to] == 0;
     }
 
-    boolean isOpenBothWays(long one, long other) {
-        return isOpen(one, other) && isOpen(other, one);
+    boolean isOpenBothWays(long client, long server) {
+        return isOpen(client, server) && isOpen(server, client) && isAllowed(client, server);
     }
 
     /** Whether two nodes have working connections to each other, and neither port is cut or congested between them. */
@@ -182,6 +199,7 @@ public final class SimNetwork {
                 && link.peer != null
                 && !link.peer.isClosed
                 && isOpen(from, to)
+                && isAllowed(from, to)
                 && isLogOpen(from, to)
                 && uplink(from).delayMillis() <= CONGESTED_MILLIS;
     }
@@ -385,8 +403,14 @@ public final class SimNetwork {
                             lane,
                             new Lane(
                                     connection(lane),
-                                    new Pipe(scheduler, SimNetwork.this::latency, () -> isOpen(own.id, to)),
-                                    new Pipe(scheduler, SimNetwork.this::latency, () -> isOpen(to, own.id))));
+                                    new Pipe(
+                                            scheduler,
+                                            SimNetwork.this::latency,
+                                            () -> isOpen(own.id, to) && isAllowed(own.id, to)),
+                                    new Pipe(
+                                            scheduler,
+                                            SimNetwork.this::latency,
+                                            () -> isOpen(to, own.id) && isAllowed(own.id, to))));
                     tell(listener -> listener.onReady(to, lane, true));
                 }
             });

@@ -67,6 +67,56 @@ class PartialFaultsTest extends ClusterScenario {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"leader, inbound", "leader, outbound", "follower, inbound", "follower, outbound"})
+    void aNodeWhosePortIsBlockedInOneDirectionStaysOutUntilItIsOpen(String role, String direction) {
+        for (long seed = 1; seed <= 4; seed++) {
+            start(seed, 3);
+            long blocked = role.equals("leader")
+                    ? cluster.log().leader()
+                    : cluster.log().leader() % 3 + 1;
+            long healthy = blocked % 3 + 1;
+            SimClient subscriber = persistent("subscriber", blocked);
+            subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
+            SimClient publisher = persistent("publisher", healthy);
+            NodeRef before = incarnation(healthy);
+
+            Runnable open = cluster.network().blockPort(blocked, direction.equals("inbound"));
+            publisher.publish("t", "one", QoS.EXACTLY_ONCE);
+            within(SERVED_AGAIN_MILLIS, "the publisher is acknowledged", publisher::isQuiet);
+
+            cluster.scheduler().runFor(SERVED_AGAIN_MILLIS);
+            assertThat(subscriber.hasSocket()).isFalse();
+            assertThat(cluster.scheduler().runUntil(() -> incarnation(blocked) != null, 30_000))
+                    .as("the node joins again")
+                    .isFalse();
+            publisher.publish("t", "two", QoS.EXACTLY_ONCE);
+            within(1000, "a later message is acknowledged", publisher::isQuiet);
+
+            open.run();
+            until("the node is back", () -> incarnation(blocked) != null);
+            settle();
+            assertThat(connect(subscriber, blocked)).isTrue();
+            expect(subscriber, "one", "two");
+            assertThat(incarnation(healthy)).isEqualTo(before);
+        }
+    }
+
+    @Seeded
+    void aNodeThatTheQuorumNeedsDoesNotWithdrawForABlockedPort(long seed) {
+        start(seed, 3);
+        SimClient client = clean("client", 1);
+        cluster.node(3).kill();
+        until("node 3 is declared down", () -> incarnation(3) == null);
+        NodeRef before = incarnation(1);
+
+        cluster.network().blockPort(1, true);
+        cluster.scheduler().runFor(30_000);
+
+        assertThat(client.isConnected()).isTrue();
+        assertThat(incarnation(1)).isEqualTo(before);
+    }
+
     private void cut(long from, long to, String ports) {
         if (!ports.equals("log")) {
             cluster.network().cutLanes(from, to);

@@ -10,6 +10,10 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.cluster.DiskWatch.Failure;
+import org.rmqtt.core.cluster.peer.OneWayLinks.Direction;
+import org.rmqtt.core.cluster.peer.PeerHub;
+import org.rmqtt.core.log.StateLog;
+import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.DiskReplyProto;
 import org.rmqtt.wire.DiskReportProto;
@@ -17,23 +21,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a member with a failed disk out of service while the others can do without it. It disconnects its clients and has itself declared
- * down, so the rest is an ordinary failover and rejoin, which need nothing from its disk. Its Raft server keeps running as a follower,
- * and stands for no election. {@link #check} is confined to the cluster's thread.
+ * Takes a member out of service that still sends heartbeats, but has a failed disk or a blocked node port. It disconnects its clients and
+ * has itself declared down, so the rest is an ordinary failover and rejoin, which need nothing from its disk. Its Raft server keeps running
+ * as a follower, and stands for no election. {@link #check} is confined to the cluster's thread.
  */
-final class DiskWithdrawal {
-    private static final Logger LOG = LoggerFactory.getLogger(DiskWithdrawal.class);
+final class Withdrawal {
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.cluster.DiskWithdrawal");
 
     /** One slow write or lost reply of another node changes nothing. */
     private static final long SETTLE_MILLIS = 3000;
 
     private static final long BARRIER_MILLIS = 15_000;
 
+    /** After a restart or a partition, one direction may connect this much later than the other. */
+    private static final long RECONNECT_MILLIS = 5000;
+
     private final ClusterParts parts;
     private final MemberState node;
     private final DiskReports reports;
+    private final PeerHub hub;
+    private final StateLog commands;
     private volatile State state = new Serving();
     private boolean isDispensable;
+
+    /** A {@code NodeDown} for this node is in flight. */
+    private volatile boolean isSubmitting;
 
     /** For how long the replies have contradicted {@link #isDispensable}. */
     private long contraryMillis;
@@ -48,15 +60,55 @@ final class DiskWithdrawal {
     /** It admits no client before it has caught up with the log, and so knows whether it must rejoin. */
     private record Returning(CompletableFuture<Boolean> hasCaughtUp) implements State {}
 
-    DiskWithdrawal(ClusterParts parts, MemberState node, DiskReports reports) {
+    Withdrawal(ClusterParts parts, MemberState node, DiskReports reports, PeerHub hub, StateLog commands) {
         this.parts = parts;
         this.node = node;
         this.reports = reports;
+        this.hub = hub;
+        this.commands = commands;
     }
 
     /** With each sample. */
     void check(DiskWatch journal, DiskWatch logDisk) {
         CommandLog log = node.log();
+        String blocked = log != null && node.isInCluster() ? blockedPort(log.status()) : "";
+        if (log != null && !blocked.isEmpty()) {
+            withdrawForPort(log, blocked);
+        } else {
+            checkDisks(log, journal, logDisk);
+        }
+    }
+
+    /** Describes a node port that works in one direction only with a majority of the voters; otherwise empty. */
+    private String blockedPort(LogStatus status) {
+        long timeoutMillis = Math.max(node.settings().nodeDownTimeout().toMillis(), RECONNECT_MILLIS);
+        List<Long> voters = voters(status);
+        for (Direction direction : Direction.values()) {
+            List<Long> blocked = voters.stream()
+                    .filter(voter -> hub.isBlocked(voter, direction, timeoutMillis))
+                    .sorted()
+                    .toList();
+            if (2 * blocked.size() > voters.size()) {
+                return direction == Direction.INBOUND
+                        ? "nodes " + blocked + " cannot connect to its node port"
+                        : "it cannot connect to the node port of nodes " + blocked;
+            }
+        }
+        return "";
+    }
+
+    private void withdrawForPort(CommandLog log, String reason) {
+        log.setAbstaining(true);
+        log.stepDown();
+        withdraw(reason);
+        NodeRef self = node.member();
+        if (self != null && isDisconnected() && !isSubmitting) {
+            isSubmitting = true;
+            commands.submit(new Command.NodeDown(self, parts.env().currentTimeMillis()), reply -> isSubmitting = false);
+        }
+    }
+
+    private void checkDisks(@Nullable CommandLog log, DiskWatch journal, DiskWatch logDisk) {
         long slowMillis = Math.max(journal.slowMillis(), logDisk.slowMillis());
         if (log == null || !node.isInCluster() || (slowMillis == 0 && state instanceof Serving)) {
             state = new Serving();
@@ -93,14 +145,18 @@ final class DiskWithdrawal {
     }
 
     private boolean isQuorum(LogStatus status, Map<Long, DiskReplyProto> faster, boolean countsItself) {
-        List<Long> voters = status.members().stream()
-                .filter(LogStatus.Member::voting)
-                .map(LogStatus.Member::nodeId)
-                .toList();
+        List<Long> voters = voters(status);
         long fast = voters.stream()
                 .filter(id -> id == parts.nodeId() ? countsItself : faster.containsKey(id))
                 .count();
         return 2 * fast > voters.size();
+    }
+
+    private static List<Long> voters(LogStatus status) {
+        return status.members().stream()
+                .filter(LogStatus.Member::voting)
+                .map(LogStatus.Member::nodeId)
+                .toList();
     }
 
     private void settle(boolean seemsDispensable) {
@@ -124,7 +180,7 @@ final class DiskWithdrawal {
         if (state instanceof Withdrawn) {
             LOG.info(
                     "This node returns to the cluster: {}",
-                    hasRecovered ? "its disks are fast again" : "the other nodes need it");
+                    hasRecovered ? "its disks and its node port work" : "the other nodes need it");
             catchUp(log);
         } else if (state instanceof Returning returning
                 && returning.hasCaughtUp().isDone()) {
@@ -145,12 +201,14 @@ final class DiskWithdrawal {
     private void report(long latencyMillis, String failure, @Nullable NodeRef self) {
         DiskReportProto.Builder report =
                 DiskReportProto.newBuilder().setLatencyMillis(latencyMillis).setFailure(failure);
-        if (self != null
-                && state instanceof Withdrawn withdrawn
-                && withdrawn.disconnected().isDone()) {
+        if (self != null && isDisconnected()) {
             report.setWithdrawnIncarnation(self.incarnation());
         }
         reports.send(report.build());
+    }
+
+    private boolean isDisconnected() {
+        return state instanceof Withdrawn withdrawn && withdrawn.disconnected().isDone();
     }
 
     boolean mayJoin() {
@@ -165,6 +223,6 @@ final class DiskWithdrawal {
     String trouble() {
         return state instanceof Withdrawn withdrawn
                 ? "this node has withdrawn from the cluster: " + withdrawn.reason()
-                : "this node is rejoining after a disk failure";
+                : "this node is rejoining after a withdrawal";
     }
 }
