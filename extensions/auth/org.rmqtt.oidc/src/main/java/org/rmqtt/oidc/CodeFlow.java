@@ -24,6 +24,7 @@ import com.nimbusds.oauth2.sdk.auth.ClientSecretPost;
 import com.nimbusds.oauth2.sdk.auth.Secret;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import com.nimbusds.oauth2.sdk.id.ClientID;
+import com.nimbusds.oauth2.sdk.id.Issuer;
 import com.nimbusds.oauth2.sdk.id.State;
 import com.nimbusds.oauth2.sdk.pkce.CodeChallengeMethod;
 import com.nimbusds.oauth2.sdk.pkce.CodeVerifier;
@@ -32,13 +33,11 @@ import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.OIDCTokenResponseParser;
 import com.nimbusds.openid.connect.sdk.UserInfoRequest;
 import com.nimbusds.openid.connect.sdk.claims.UserInfo;
-import com.nimbusds.openid.connect.sdk.op.OIDCProviderMetadata;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
 import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import java.net.URI;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jetbrains.annotations.Nullable;
@@ -66,7 +65,7 @@ final class CodeFlow {
     URI begin(Attempt attempt) throws LoginException {
         Scope scope = Scope.parse("openid " + String.join(" ", settings.config().oauth__scopes()));
         return new AuthenticationRequest.Builder(ResponseType.CODE, scope, clientId, attempt.callback())
-                .endpointURI(discover().getAuthorizationEndpointURI())
+                .endpointURI(discover().authorizationEndpoint())
                 .state(new State(attempt.state()))
                 .nonce(nonce(attempt))
                 .codeChallenge(verifier(attempt), CodeChallengeMethod.S256)
@@ -80,39 +79,28 @@ final class CodeFlow {
             throw new LoginException("the provider refused the sign-in: "
                     + quote(parameters.getOrDefault("error", "it sent no code"), parameters.get("error_description")));
         }
-        OIDCProviderMetadata provider = discover();
+        ProviderMetadata provider = discover();
         OIDCTokens tokens = redeem(provider, attempt, code);
-        Map<String, Object> verified = validate(provider, tokens.getIDToken(), attempt);
-        Map<String, Object> all = new HashMap<>();
-        if (!new Claims(verified).areComplete(settings) && provider.getUserInfoEndpointURI() != null) {
-            all.putAll(userInfo(provider, tokens, String.valueOf(verified.get("sub"))));
-        }
-        all.putAll(verified);
-        return new Claims(all).operator(settings);
+        Claims idToken = new Claims(validate(provider, tokens.getIDToken(), attempt));
+        return new OperatorMapper(settings).map(idToken, () -> userInfo(provider, tokens, idToken.subject()));
     }
 
-    private OIDCProviderMetadata discover() throws LoginException {
+    private ProviderMetadata discover() throws LoginException {
         URI url = URI.create(settings.issuer() + "/.well-known/openid-configuration");
         try {
-            OIDCProviderMetadata provider = OIDCProviderMetadata.parse(client.get("the discovery document", url));
-            String issuer = provider.getIssuer().getValue();
-            if (!issuer.replaceFirst("/+$", "").equals(settings.issuer())) {
+            ProviderMetadata provider = ProviderMetadata.parse(client.get("the discovery document", url));
+            if (!provider.issuer().replaceFirst("/+$", "").equals(settings.issuer())) {
                 throw new LoginException(
-                        "the provider calls itself " + issuer + ", but issuer is " + settings.issuer());
+                        "the provider calls itself " + provider.issuer() + ", but issuer is " + settings.issuer());
             }
-            OidcSettings.secureUrl(
-                    "the authorization endpoint", String.valueOf(provider.getAuthorizationEndpointURI()));
-            OidcSettings.secureUrl("the token endpoint", String.valueOf(provider.getTokenEndpointURI()));
             return provider;
         } catch (ParseException e) {
             throw new LoginException(
                     url + " is not an OpenID Connect discovery document: " + quote(e.getMessage(), null));
-        } catch (IllegalArgumentException e) {
-            throw new LoginException(String.valueOf(e.getMessage()));
         }
     }
 
-    private OIDCTokens redeem(OIDCProviderMetadata provider, Attempt attempt, String code) throws LoginException {
+    private OIDCTokens redeem(ProviderMetadata provider, Attempt attempt, String code) throws LoginException {
         String method = settings.config().client__auth__method();
         Secret secret = new Secret(settings.config().client__secret());
         ClientAuthentication authentication = method.equals("client_secret_post")
@@ -122,7 +110,7 @@ final class CodeFlow {
                 new AuthorizationCodeGrant(new AuthorizationCode(code), attempt.callback(), verifier(attempt));
         HTTPResponse http = client.send(
                 "the token endpoint",
-                new TokenRequest.Builder(provider.getTokenEndpointURI(), authentication, grant)
+                new TokenRequest.Builder(provider.tokenEndpoint(), authentication, grant)
                         .build()
                         .toHTTPRequest());
         TokenResponse response;
@@ -151,8 +139,7 @@ final class CodeFlow {
     }
 
     /** Checks the signature, issuer, audience, times and nonce, and returns the claims. */
-    private Map<String, Object> validate(OIDCProviderMetadata provider, JWT token, Attempt attempt)
-            throws LoginException {
+    private Map<String, Object> validate(ProviderMetadata provider, JWT token, Attempt attempt) throws LoginException {
         if (!JWSAlgorithm.Family.RSA.contains(token.getHeader().getAlgorithm())
                 && !JWSAlgorithm.Family.EC.contains(token.getHeader().getAlgorithm())) {
             throw new LoginException(
@@ -160,15 +147,15 @@ final class CodeFlow {
                             + "; configure the provider to sign it with RSA or ECDSA, without encryption");
         }
         try {
-            JWKSet keys = JWKSet.parse(client.get("the key set", provider.getJWKSetURI()));
+            JWKSet keys = JWKSet.parse(client.get("the key set", provider.keySet()));
             IDTokenValidator validator = new IDTokenValidator(
-                    provider.getIssuer(),
+                    new Issuer(provider.issuer()),
                     clientId,
                     new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE, new ImmutableJWKSet<>(keys)),
                     null);
             return validator.validate(token, nonce(attempt)).toJSONObject();
         } catch (java.text.ParseException e) {
-            throw new LoginException("the key set at " + provider.getJWKSetURI() + " is invalid: " + e.getMessage());
+            throw new LoginException("the key set at " + provider.keySet() + " is invalid: " + e.getMessage());
         } catch (BadJOSEException | JOSEException e) {
             String why = quote(e.getMessage(), null);
             throw new LoginException("the ID token is invalid: " + why
@@ -178,22 +165,23 @@ final class CodeFlow {
         }
     }
 
-    private Map<String, Object> userInfo(OIDCProviderMetadata provider, OIDCTokens tokens, String subject)
-            throws LoginException {
-        HTTPResponse response = client.send(
-                "the UserInfo endpoint",
-                new UserInfoRequest(provider.getUserInfoEndpointURI(), tokens.getAccessToken()).toHTTPRequest());
+    private Claims userInfo(ProviderMetadata provider, OIDCTokens tokens, String subject) throws LoginException {
+        if (provider.userInfoEndpoint().isEmpty()) {
+            return new Claims(Map.of());
+        }
+        String what = "the UserInfo endpoint";
+        URI url = ProviderMetadata.url(what, provider.userInfoEndpoint().get());
+        HTTPResponse response = client.send(what, new UserInfoRequest(url, tokens.getAccessToken()).toHTTPRequest());
         try {
             response.ensureStatusCode(HTTPResponse.SC_OK);
             UserInfo info = UserInfo.parse(response.getBody());
             if (!info.getSubject().getValue().equals(subject)) {
                 throw new LoginException("the UserInfo endpoint describes another user than the ID token");
             }
-            return info.toJSONObject();
+            return new Claims(info.toJSONObject());
         } catch (ParseException e) {
-            throw new LoginException("the ID token lacks the user's name or the claim "
-                    + settings.config().groups__claim() + ", and the UserInfo endpoint returned no JSON claims (status "
-                    + response.getStatusCode() + ")");
+            throw new LoginException(
+                    "the UserInfo endpoint returned no JSON claims (status " + response.getStatusCode() + ")");
         }
     }
 

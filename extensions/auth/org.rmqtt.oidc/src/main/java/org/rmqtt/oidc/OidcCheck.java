@@ -25,7 +25,8 @@ final class OidcCheck implements SettingsCheck {
                 .filter(key -> settings.text(key).isBlank())
                 .forEach(key -> found.add(Finding.invalid(key, key + " is not set")));
         if (Stream.of("groups.read", "groups.operate", "groups.administer")
-                .allMatch(key -> settings.texts(key).isEmpty())) {
+                .flatMap(key -> settings.texts(key).stream())
+                .allMatch(String::isBlank)) {
             found.add(Finding.invalid("groups.read", OidcSettings.NO_GROUPS));
         }
         found.addAll(new FileChecks(settings, files).authorities("tls.ca").findings());

@@ -32,7 +32,9 @@ record OidcSettings(OidcConfig config, String issuer, SSLContext tls, Duration t
         requireSet("issuer", config.issuer());
         requireSet("client_id", config.client__id());
         requireSet("client_secret", config.client__secret());
-        if (config.groups_read().length + config.groups_operate().length + config.groups_administer().length == 0) {
+        if (Stream.of(config.groups_read(), config.groups_operate(), config.groups_administer())
+                .flatMap(Stream::of)
+                .allMatch(String::isBlank)) {
             throw new IllegalArgumentException(NO_GROUPS);
         }
         return new OidcSettings(
