@@ -41,13 +41,24 @@ record AcmeClient(Function<String, Path> files) implements Authority {
     /** Many devices support only RSA. */
     private static final int RSA_BITS = 2048;
 
-    private Session session(AcmeSettings settings) {
+    private BoundedProvider provider(AcmeSettings settings) {
         Path trusted = settings.caCertificate().isBlank() ? null : files.apply(settings.caCertificate());
-        return new Session(settings.directory(), new BoundedProvider(ClientTls.context(trusted, null)));
+        return new BoundedProvider(ClientTls.context(trusted, null));
     }
 
     @Override
     public String order(AcmeSettings settings, AcmeState state)
+            throws AcmeException, GeneralSecurityException, IOException, InterruptedException {
+        BoundedProvider provider = provider(settings);
+        try {
+            return order(provider, settings, state);
+        } catch (AcmeException e) {
+            Optional<Instant> retryAfter = provider.retryAfter();
+            throw retryAfter.isPresent() ? new RetryLaterException(e, retryAfter.get()) : e;
+        }
+    }
+
+    private static String order(BoundedProvider provider, AcmeSettings settings, AcmeState state)
             throws AcmeException, GeneralSecurityException, IOException, InterruptedException {
         AccountBuilder account = new AccountBuilder()
                 .agreeToTermsOfService()
@@ -55,7 +66,8 @@ record AcmeClient(Function<String, Path> files) implements Authority {
         if (!settings.email().isEmpty()) {
             account.addEmail(settings.email());
         }
-        Order order = create(account.createLogin(session(settings)), settings, state);
+        Order order =
+                create(provider, account.createLogin(new Session(settings.directory(), provider)), settings, state);
         for (Authorization authorization : order.getAuthorizations()) {
             if (authorization.getStatus() != Status.VALID) {
                 validate(authorization);
@@ -72,7 +84,8 @@ record AcmeClient(Function<String, Path> files) implements Authority {
     }
 
     /** A CA with ARI exempts an order from its rate limits if it names the certificate that it replaces. */
-    private static Order create(Login login, AcmeSettings settings, AcmeState state) throws AcmeException {
+    private static Order create(BoundedProvider provider, Login login, AcmeSettings settings, AcmeState state)
+            throws AcmeException {
         if (state.request().equals(settings.request())
                 && login.getSession().resourceUrlOptional(Resource.RENEWAL_INFO).isPresent()) {
             try {
@@ -80,9 +93,11 @@ record AcmeClient(Function<String, Path> files) implements Authority {
                         .domains(settings.hosts())
                         .replaces(X509Encoding.renewalId(state.certificate()))
                         .create();
-            } catch (AcmeRateLimitedException e) {
-                throw e;
             } catch (AcmeServerException e) {
+                if (e instanceof AcmeRateLimitedException
+                        || provider.retryAfter().isPresent()) {
+                    throw e;
+                }
                 // an unfinished order may have replaced it already
             }
         }
@@ -125,7 +140,7 @@ record AcmeClient(Function<String, Path> files) implements Authority {
 
     @Override
     public Advice advice(AcmeSettings settings, AcmeState state) throws AcmeException, IOException {
-        Session session = session(settings);
+        Session session = new Session(settings.directory(), provider(settings));
         Optional<URL> base = session.resourceUrlOptional(Resource.RENEWAL_INFO);
         if (base.isEmpty()) {
             return new Advice(Optional.empty(), Optional.empty());

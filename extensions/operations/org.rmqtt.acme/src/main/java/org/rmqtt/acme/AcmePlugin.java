@@ -2,6 +2,7 @@ package org.rmqtt.acme;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,10 +156,13 @@ public final class AcmePlugin implements AlarmSource {
     private void renew(AcmeSettings current, Map<String, String> found) throws InterruptedException {
         String subject = SUBJECT + " files";
         try {
-            store.load();
+            Path target = files.apply(current.file());
+            if (store.load()) {
+                store.recover(target, current);
+            }
             renewer.run(current, booted != null && found.isEmpty() && !problems.containsKey(subject));
             store.persist();
-            store.install(files.apply(current.file()));
+            store.install(target, Instant.now());
         } catch (IOException | RuntimeException e) {
             found.put(subject, "Failed to store the ACME certificate: " + e);
         }
@@ -168,7 +172,7 @@ public final class AcmePlugin implements AlarmSource {
     public List<Condition> conditions() {
         List<Condition> all = new ArrayList<>();
         problems.forEach((subject, text) -> all.add(new Condition(AlarmKind.CERTIFICATE, subject, text)));
-        Renewer.failure(settings, store.get())
+        Renewer.failure(settings, renewer.clamped(store.get()))
                 .ifPresent(text -> all.add(new Condition(AlarmKind.CERTIFICATE, SUBJECT, text)));
         return all;
     }

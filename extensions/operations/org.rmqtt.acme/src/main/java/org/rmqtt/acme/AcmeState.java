@@ -80,8 +80,19 @@ record AcmeState(Version version, String account, String request, String pem, At
         return new AcmeState(later, account, attempts.request, issued, Attempts.NONE);
     }
 
+    /** The same state for {@link RenewalSchedule}, with its own times at most at a limit. It must not be merged. */
+    AcmeState clampedTo(long millis) {
+        Version clamped = new Version(Math.min(version.issuedMillis, millis), Math.min(version.attemptMillis, millis));
+        return new AcmeState(clamped, account, request, pem, attempts);
+    }
+
     /** The first certificate of {@link #pem}, which must not be empty. */
     X509Certificate certificate() {
+        return certificate(pem);
+    }
+
+    /** Throws an {@link IllegalArgumentException} unless the text begins with a certificate. */
+    static X509Certificate certificate(String pem) {
         try {
             return (X509Certificate) CertificateFactory.getInstance("X.509")
                     .generateCertificate(new ByteArrayInputStream(pem.getBytes(US_ASCII)));

@@ -15,6 +15,18 @@ interface Authority {
     /** Asks when to renew the certificate of a state. */
     Advice advice(AcmeSettings settings, AcmeState state) throws AcmeException, IOException;
 
+    /** An order has failed, and the CA's response has a {@code Retry-After} header. */
+    final class RetryLaterException extends AcmeException {
+        private static final long serialVersionUID = 1;
+
+        final Instant retryAfter;
+
+        RetryLaterException(AcmeException failure, Instant retryAfter) {
+            super(failure.getMessage(), failure.getCause());
+            this.retryAfter = retryAfter;
+        }
+    }
+
     /**
      * The CA's renewal information (ARI).
      *

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URL;
@@ -15,6 +16,8 @@ import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,6 +31,7 @@ import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.connector.Connection;
 import org.shredzone.acme4j.connector.DefaultConnection;
 import org.shredzone.acme4j.connector.NetworkSettings;
+import org.shredzone.acme4j.exception.AcmeProtocolException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
 /** Limits the time and the size of acme4j's responses. Its own timeout ends with the headers, so a stalled body would stop all renewals. */
@@ -35,9 +39,15 @@ final class BoundedProvider extends GenericAcmeProvider {
     private static final int MAX_BODY_BYTES = 1 << 20;
 
     private final SSLContext tls;
+    private Optional<Instant> retryAfter = Optional.empty();
 
     BoundedProvider(SSLContext tls) {
         this.tls = tls;
+    }
+
+    /** The {@code Retry-After} of the latest response, if that was an error. acme4j reports it only for the problem {@code rateLimited}. */
+    Optional<Instant> retryAfter() {
+        return retryAfter;
     }
 
     /** Its thread ends a second after the last request; the default pool would outlive a stopped plug-in by a minute. */
@@ -59,7 +69,15 @@ final class BoundedProvider extends GenericAcmeProvider {
                     throws IOException {
                 HttpRequest.Builder request = httpConnector.createRequestBuilder(url);
                 content.accept(request);
+                retryAfter = Optional.empty();
                 lastResponse = send(client, request.build(), settings.getTimeout());
+                if (lastResponse.statusCode() >= HttpURLConnection.HTTP_BAD_REQUEST) {
+                    try {
+                        retryAfter = getRetryAfter();
+                    } catch (AcmeProtocolException malformed) {
+                        // the backoff applies, and the response's own error is reported
+                    }
+                }
             }
         };
     }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.acme.PeerExchange.Role;
 import org.shredzone.acme4j.exception.AcmeException;
-import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +33,11 @@ final class Renewer {
     private String advisedPem = "";
     private Optional<RenewalSchedule.Window> window = Optional.empty();
     private Instant nextAdvice = Instant.MIN;
+    private Instant lastRun = Instant.MIN;
+
+    // guarded by this
+    private AcmeState.Version seenVersion = AcmeState.EMPTY.version();
+    private long seenMillis;
 
     Renewer(
             long nodeId,
@@ -52,6 +56,13 @@ final class Renewer {
 
     /** Takes over a later state from the other nodes, and then orders if necessary. */
     void run(AcmeSettings settings, boolean canOrder) throws IOException, InterruptedException {
+        Instant now = clock.instant();
+        if (now.isBefore(lastRun)) {
+            // the system clock was set back
+            minorityWaitEnd = Instant.MAX;
+            nextAdvice = Instant.MIN;
+        }
+        lastRun = now;
         peers.announce(settings, canOrder ? Role.CANDIDATE : Role.UNAVAILABLE);
         PeerExchange.Round round = peers.pull();
         AcmeState state = store.get();
@@ -75,6 +86,13 @@ final class Renewer {
         }
     }
 
+    /** A stored time that lies in the future counts as the moment at which this node first saw it. Any thread. */
+    synchronized AcmeState clamped(AcmeState state) {
+        seenMillis = state.version().equals(seenVersion) ? Math.min(seenMillis, clock.millis()) : clock.millis();
+        seenVersion = state.version();
+        return state.clampedTo(seenMillis);
+    }
+
     private boolean isDue(AcmeSettings settings, AcmeState state) {
         if (!state.pem().equals(advisedPem)) {
             advisedPem = state.pem();
@@ -84,7 +102,8 @@ final class Renewer {
         if (state.request().equals(settings.request()) && clock.instant().isAfter(nextAdvice)) {
             fetchAdvice(settings, state);
         }
-        return !clock.instant().isBefore(RenewalSchedule.nextOrder(state, settings, window));
+        Instant due = RenewalSchedule.nextOrder(clamped(state), settings, window);
+        return !clock.instant().isBefore(due);
     }
 
     private void fetchAdvice(AcmeSettings settings, AcmeState state) {
@@ -117,11 +136,9 @@ final class Renewer {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            long retryAfter = e instanceof AcmeRateLimitedException limited
-                    ? limited.getRetryAfter().map(Instant::toEpochMilli).orElse(0L)
-                    : 0;
+            long retryAfter = e instanceof Authority.RetryLaterException later ? later.retryAfter.toEpochMilli() : 0;
             store.merge(state.withFailure(describe(e), retryAfter, clock.millis()));
-            failure(settings, store.get()).ifPresent(text -> LOG.error("{}", text));
+            failure(settings, clamped(store.get())).ifPresent(text -> LOG.error("{}", text));
         }
         store.persist();
         peers.push();

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import org.rmqtt.api.config.OwnerFile;
 import org.slf4j.Logger;
@@ -33,9 +34,12 @@ final class StateStore {
         }
     }
 
-    /** Reads the state, unless that has been done. */
-    void load() throws IOException {
-        if (!isLoaded && Files.exists(file)) {
+    /** Reads the state, unless that has been done. Returns whether this call has. */
+    boolean load() throws IOException {
+        if (isLoaded) {
+            return false;
+        }
+        if (Files.exists(file)) {
             try {
                 merge(AcmeState.parse(new String(Files.readAllBytes(file), UTF_8)));
             } catch (IllegalArgumentException e) {
@@ -43,6 +47,7 @@ final class StateStore {
             }
         }
         isLoaded = true;
+        return true;
     }
 
     void persist() throws IOException {
@@ -52,10 +57,34 @@ final class StateStore {
         }
     }
 
-    /** Writes the certificate and its key as one file, so that no listener reads one without the other. */
-    void install(Path target) throws IOException {
+    /** Takes over the certificate in the listeners' file if it has renewed the state's, as after a restore of the data directory. */
+    void recover(Path target, AcmeSettings settings) {
         AcmeState current = get();
-        if (!current.pem().isEmpty() && update(target, current.pem())) {
+        InstalledCertificate.read(target)
+                .filter(installed -> installed.renews(current, settings))
+                .ifPresent(installed -> {
+                    // not the present time, so that a later certificate of another node still wins
+                    long issued =
+                            installed.certificate().getNotBefore().toInstant().toEpochMilli();
+                    merge(current.withAttempt(settings, issued).withCertificate(installed.pem(), issued));
+                    LOG.info("Using the certificate in {}: it is newer than the one in {}", target, file);
+                });
+    }
+
+    /**
+     * Writes the certificate and its key as one file, so that no listener reads one without the other. An expired certificate does not
+     * replace a valid one.
+     */
+    void install(Path target, Instant now) throws IOException {
+        AcmeState current = get();
+        if (current.pem().isEmpty()
+                || (InstalledCertificate.isExpired(current.certificate(), now)
+                        && InstalledCertificate.read(target)
+                                .filter(installed -> !InstalledCertificate.isExpired(installed.certificate(), now))
+                                .isPresent())) {
+            return;
+        }
+        if (update(target, current.pem())) {
             LOG.info(
                     "Wrote the certificate for {} to {}, valid until {}",
                     current.request(),

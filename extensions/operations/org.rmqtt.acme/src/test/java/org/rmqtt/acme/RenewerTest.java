@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,11 +23,10 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.cluster.PeerNetwork;
-import org.shredzone.acme4j.Problem;
 import org.shredzone.acme4j.exception.AcmeException;
-import org.shredzone.acme4j.exception.AcmeRateLimitedException;
-import org.shredzone.acme4j.toolbox.JSON;
 
 /** Nodes with a fake CA, network and clock. */
 class RenewerTest {
@@ -162,15 +160,48 @@ class RenewerTest {
 
     @Test
     void aRateLimitIsAwaitedUnlessTheHostsChange() throws Exception {
-        Problem problem = new Problem(
-                JSON.parse("{\"detail\": \"too many\"}"),
-                URI.create("https://127.0.0.1:1/").toURL());
-        refusal = Optional.of(new AcmeRateLimitedException(problem, START.plus(ofDays(1)), List.of()));
+        refusal = Optional.of(new Authority.RetryLaterException(new AcmeException("too many"), START.plus(ofDays(1))));
 
         assertThat(ordersAt(Duration.ZERO)).isOne();
         assertThat(ordersAt(ofHours(23))).isOne();
         settings = Fixtures.settings("b");
         assertThat(ordersAt(ofHours(23))).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailureWithTheClockAYearAheadCostsOneBackoff(boolean restarts) throws Exception {
+        refusal = Optional.of(new AcmeException("expired"));
+        now = START.plus(ofDays(365));
+        Node before = new Node(1, 1).run().run();
+        now = START;
+        Node node = restarts ? new Node(1, 1).run() : before.run();
+        assertThat(Renewer.failure(settings, node.renewer.clamped(node.store.get()))
+                        .orElseThrow())
+                .contains("2030-01-01T00:02:00Z");
+
+        now = START.plusSeconds(119);
+        node.run();
+        assertThat(orders).hasSize(1);
+        refusal = Optional.empty();
+        now = START.plusSeconds(120);
+        assertThat(node.run().store.get().pem()).isNotEmpty();
+    }
+
+    @Test
+    void aCertificateThatWasReceivedInTheFutureIsRenewed() throws Exception {
+        duringOrder = () -> now = START.plus(ofDays(365));
+        StateStore store = new Node(1, 1).run().store;
+        store.merge(store.get().withAttempt(settings, 0).withCertificate(Fixtures.pem(START, ofDays(6)), 0));
+        store.persist();
+        duringOrder = () -> {};
+        now = START;
+        Node node = new Node(1, 1).run();
+
+        now = START.plus(ofDays(4));
+        node.run();
+
+        assertThat(orders).hasSize(2);
     }
 
     @Test
