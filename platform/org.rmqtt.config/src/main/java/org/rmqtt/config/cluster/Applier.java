@@ -151,7 +151,7 @@ final class Applier {
         Set<String> applied = receipts().values().stream().map(Receipt::version).collect(Collectors.toSet());
         TableNames tables = new TableNames(shared, scope.values());
         tables.locate(entry -> applied.contains(stamp(entry))).forEach((path, located) -> {
-            if (!localKeys.contains(located)) {
+            if (!localKeys.containsInAllReleases(located)) {
                 own.put(path.substring(prefix.length()), tables.entry(path));
                 here.put(path.substring(prefix.length()), located.substring(prefix.length()));
             }

@@ -86,6 +86,7 @@ final class DriftWatch {
 
     /** A key counts when it differs twice in a row: a change does not reach all nodes at the same moment. */
     private void report(long node, SortedSet<String> keys) {
+        keys.removeIf(local.get()::contains);
         SortedSet<String> lasting = new TreeSet<>(keys);
         lasting.retainAll(Objects.requireNonNullElse(previous.put(node, keys), Set.of()));
         if (lasting.isEmpty()) {

@@ -26,7 +26,7 @@ final class Fingerprint {
         Map<String, String> compared = scope.equals(ClusterConfig.SETTINGS) ? TablePath.withoutGaps(values) : values;
         compared.forEach((key, value) -> {
             String path = scope + "/" + key;
-            if (!local.contains(path)) {
+            if (!local.containsInAllReleases(path)) {
                 String name = path.substring(0, Math.min(path.length(), MAX_KEY_CHARS));
                 int bucket = Math.floorMod(name.hashCode(), BUCKETS);
                 long digest = Canonical.digest(path + "=" + value);

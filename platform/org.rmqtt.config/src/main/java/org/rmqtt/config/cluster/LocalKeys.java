@@ -14,6 +14,11 @@ final class LocalKeys {
     private static final Pattern ADDRESSES_AND_PATHS = Pattern.compile(
             "settings/[^/]+/(?:.*[._])?(?:laddr|dir|path|file|location|tls\\.(?:cert|key|ca)|root_cert|client_cert|client_key)");
 
+    /** Addresses and paths that releases before this rule share. Their names are too common to be node-local in other plug-ins. */
+    private static final Pattern FORMERLY_SHARED = Pattern.compile("settings/(?:rmqtt-acme/challenge_addr"
+            + "|rmqtt-(?:acme|opentelemetry)/ca_certificate|rmqtt-auth-jwt/public_key"
+            + "|rmqtt-bridge-\\w+-nats/.*\\.root_certificates)");
+
     private final List<Pattern> configured;
 
     /** Takes the patterns of {@code plugins.node_local_keys}, in which a star stands for any characters. */
@@ -28,6 +33,11 @@ final class LocalKeys {
     }
 
     boolean contains(String key) {
+        return containsInAllReleases(key) || FORMERLY_SHARED.matcher(key).matches();
+    }
+
+    /** An earlier release commits and compares the other keys, so they stay in fingerprints, and their committed values apply. */
+    boolean containsInAllReleases(String key) {
         Matcher plugin = OF_PLUGIN.matcher(key);
         return plugin.matches() && DefaultPlugins.isNodeLocal(plugin.group(1))
                 || ADDRESSES_AND_PATHS.matcher(key).matches()
