@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.load.Loaded;
 
 /**
@@ -92,7 +93,17 @@ final class ProductionChecklist {
                 Configured.of(loaded, "org.rmqtt.console").has("password")
                         ? checked(console, List.of())
                         : manual(console),
-                directories());
+                directories(),
+                securityPlugins());
+    }
+
+    private ChecklistItem securityPlugins() {
+        List<String> disabled = Configured.of(loaded, Catalog.PLUGINS_PID).texts("disabled_default_startups");
+        Predicate<String> isShipped = plugin -> DefaultPlugins.SECURITY.contains(plugin)
+                ? !DefaultPlugins.OPTIONAL.contains(plugin)
+                : declares.test(plugin, "by_peerhost.max_count");
+        return checked("Keep the jar of each security plug-in until it is unloaded", List.of())
+                .withWarnings(MissingSecurityPlugins.find(dataDir, pluginsDir, isShipped.or(disabled::contains)));
     }
 
     private List<ChecklistItem> capacity() {

@@ -1,7 +1,9 @@
 package org.rmqtt.config.check;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +124,43 @@ class ProductionChecklistTest {
         assertThat(Files.readAllLines(Path.of("../../docs/guides/production.md")))
                 .filteredOn(line -> line.startsWith("- [ ]"))
                 .hasSameSizeAs(items());
+    }
+
+    private static void deploy(Path directory, String file, String headers) throws IOException {
+        Manifest manifest =
+                new Manifest(new ByteArrayInputStream(("Manifest-Version: 1.0\n" + headers + "\n").getBytes(UTF_8)));
+        new JarOutputStream(Files.newOutputStream(directory.resolve(file)), manifest).close();
+    }
+
+    @Test
+    void aRequiredSecurityPluginWithoutItsJarIsAWarning() throws IOException {
+        Path stored = Files.createDirectories(withMode(data, "rwx------").resolve("deployed"));
+        Files.writeString(
+                data.resolve("security-plugins"),
+                """
+                UNLISTED guard
+                UNLISTED com.example.unnamed
+                UNLISTED damaged
+                UNLISTED rmqtt-auth-jwt
+                RELEASED unloaded
+                LISTED delisted
+                """);
+        deploy(plugins, "a.jar", "Bundle-SymbolicName: a\nRMQTT-Plugin: other, guard");
+        deploy(stored, "a.jar", "Bundle-SymbolicName: a\nRMQTT-Plugin: other, guard");
+        deploy(plugins, "b.jar", "Bundle-SymbolicName: com.example.unnamed");
+        Files.writeString(plugins.resolve("c.jar"), "truncated");
+        deploy(stored, "c.jar", "Bundle-SymbolicName: damaged");
+        assertThat(findings()).isEmpty();
+
+        Files.delete(plugins.resolve("a.jar"));
+        assertThat(findings()).singleElement().asString().contains("plug-in guard ", "refuses all clients");
+        assertThat(items())
+                .extracting(ChecklistItem::status)
+                .contains(ChecklistItem.Status.WARNING)
+                .doesNotContain(ChecklistItem.Status.OPEN);
+
+        files.put(MAIN, "plugins.disabled_default_startups = ['guard']\n" + files.get(MAIN));
+        assertThat(findings()).isEmpty();
     }
 
     @Test
