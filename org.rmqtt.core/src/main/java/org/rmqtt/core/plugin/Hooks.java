@@ -1,5 +1,6 @@
 package org.rmqtt.core.plugin;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,7 +54,10 @@ public final class Hooks {
     private final Ranked<LinkGate> linkGates;
     private final Ranked<SharedSubscriptionStrategy> sharedStrategies;
     private final Ranked<TenantResolver> tenantResolvers;
-    private final Map<String, Method> methods = new ConcurrentHashMap<>();
+
+    /** The last service of each method is in effect. The lists are immutable, and not empty. */
+    private final Map<String, List<Method>> methods = new ConcurrentHashMap<>();
+
     private volatile Runnable onAccessChanged = () -> {};
 
     private record Method(EnhancedAuthenticator service, Guarded<EnhancedAuthenticator> guarded) {}
@@ -320,15 +324,21 @@ public final class Hooks {
 
     /** The enhanced authenticator of a method, or null. */
     public Guarded<EnhancedAuthenticator> enhanced(String method) {
-        Method known = methods.get(method);
-        return known == null ? null : known.guarded();
+        List<Method> known = methods.get(method);
+        return known == null ? null : known.get(known.size() - 1).guarded();
     }
 
     void putEnhanced(String method, String bundle, EnhancedAuthenticator service) {
-        methods.put(method, new Method(service, monitor.guard(bundle, EnhancedAuthenticator.class, service)));
+        Method added = new Method(service, monitor.guard(bundle, EnhancedAuthenticator.class, service));
+        methods.merge(method, List.of(added), (known, more) -> Stream.concat(known.stream(), more.stream())
+                .toList());
     }
 
     void removeEnhanced(String method, EnhancedAuthenticator service) {
-        methods.computeIfPresent(method, (name, known) -> known.service() == service ? null : known);
+        methods.computeIfPresent(method, (name, known) -> {
+            List<Method> left =
+                    known.stream().filter(each -> each.service() != service).toList();
+            return left.isEmpty() ? null : left;
+        });
     }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 
 /**
@@ -71,11 +72,29 @@ public final class Ranked<T> {
 
     /** Puts something in the place of a service that goes, which is told when its time is over. */
     synchronized void standIn(ServiceReference<T> reference, Function<CompletionStage<Void>, T> maker) {
+        if (entries.stream().anyMatch(entry -> reference.equals(entry.reference()) && hasSuccessor(entry))) {
+            remove(reference);
+            return;
+        }
         CompletableFuture<Void> over = new CompletableFuture<>();
         entries.replaceAll(entry -> reference.equals(entry.reference())
                 ? new Entry<>(reference, entry.service().with(maker.apply(over)), over)
                 : entry);
         publish();
+    }
+
+    /** The replacement of a stuck bundle is a later bundle of the same name, and arrives before the stuck one's services go. */
+    private boolean hasSuccessor(Entry<T> old) {
+        return entries.stream()
+                .anyMatch(entry -> !entry.equals(old)
+                        && entry.over() == null
+                        && entry.reference() != null
+                        && entry.service().name().equals(old.service().name())
+                        && bundleId(entry) > bundleId(old));
+    }
+
+    private static long bundleId(Entry<?> entry) {
+        return (Long) entry.reference().getProperty(Constants.SERVICE_BUNDLEID);
     }
 
     /** The bundles whose services are stood in for. */

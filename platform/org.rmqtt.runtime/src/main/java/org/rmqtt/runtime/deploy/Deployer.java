@@ -75,7 +75,7 @@ public final class Deployer implements BundleUpdater, UpdateStatus, BundleListen
         this.context = context;
         cache = new JarCache(context.getDataFile("jars").toPath());
         stuck = new StuckBundles(context);
-        installer = new Installer(context, lifecycle.calls(), stuck, this::restartSuccessor);
+        installer = new Installer(context, lifecycle.calls(), stuck, this::predecessorGone);
         updater = new Updater(context, lifecycle, installer, cache);
         manual = new ManualUpdates(updater);
         String path = context.getProperty(DIRECTORY);
@@ -156,8 +156,8 @@ public final class Deployer implements BundleUpdater, UpdateStatus, BundleListen
         }
     }
 
-    private void restartSuccessor(ManagedBundle managed) {
-        submit(() -> updater.restartSuccessor(managed));
+    private void predecessorGone(ManagedBundle managed) {
+        submit(() -> updater.predecessorGone(managed));
     }
 
     private boolean submit(Task task) {

@@ -106,10 +106,6 @@ final class Installer {
         }
     }
 
-    void restart(Bundle bundle) {
-        toRefresh.add(bundle);
-    }
-
     void deferStarts(Predicate<Bundle> which) {
         isDeferred = which;
     }

@@ -259,15 +259,14 @@ final class Updater {
         }
     }
 
-    /** Restarts a bundle whose stuck predecessor is gone, which may have registered and removed services in the meantime. */
-    void restartSuccessor(ManagedBundle managed) throws InterruptedException {
+    /** A stuck predecessor is gone. The core may stand in for a kind of security service that only the predecessor had. */
+    void predecessorGone(ManagedBundle managed) {
         Bundle bundle = managed.installed();
         if (bundle != null
                 && bundle.getState() == Bundle.ACTIVE
                 && lifecycle.calls().running(bundle) == null) {
             standIns.expect(managed, StandIns.securityServices(bundle));
-            installer.restart(bundle);
-            installer.advance();
+            standIns.dismissRestored(this::isReady);
         }
     }
 

@@ -437,8 +437,10 @@ final class Plugins implements PluginRegistry {
                     bundle.stop();
                 }
             } finally {
-                // also if the caller has given up by now
-                release(bundle);
+                // also if the caller has given up by now, unless another bundle has replaced this one
+                if (look(name).filter(other -> !other.equals(bundle)).isEmpty()) {
+                    release(bundle);
+                }
             }
         });
     }

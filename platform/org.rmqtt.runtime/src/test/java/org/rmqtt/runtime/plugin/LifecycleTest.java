@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
 import org.rmqtt.api.broker.PluginMonitor;
@@ -206,6 +207,27 @@ class LifecycleTest {
 
         node.awaitState(NAME, 2, State.READY);
         assertThat(node.alarms()).matches(behavior.missesDeadline() ? STOP_TIMED_OUT : "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, STOP", "2, START"})
+    void aStuckBundleThatReturnsLeavesItsReplacementAlone(int stuckVersion, Point point) throws Exception {
+        runFirstVersion(Source.DEPLOYED);
+        Script script = node.script(NAME, stuckVersion, point, Behavior.STUCK);
+        node.deploy(NAME, authenticator(2));
+        play(script);
+        node.awaitState(NAME, stuckVersion == 1 ? 2 : 1, State.READY);
+        node.deploy(NAME, authenticator(3));
+        node.awaitStored(NAME, 3);
+        Bundle replacement = node.bundle(NAME).orElseThrow();
+        LifecycleCall activation = node.lifecycle.calls().last(replacement);
+
+        script.released().complete(null);
+        node.awaitStuckBundlesGone();
+        assertOthersAreDeployed(2);
+
+        assertThat(node.lifecycle.calls().last(replacement)).isSameAs(activation);
+        assertThat(node.lifecycle.status(replacement).state()).isEqualTo(State.READY);
     }
 
     @ParameterizedTest

@@ -239,6 +239,10 @@ final class TestNode {
         return inBackground(() -> framework.waitForStop(0));
     }
 
+    void awaitStuckBundlesGone() {
+        until("the stuck bundles are gone", () -> context.getServiceReference(CollisionHook.class) == null);
+    }
+
     void stopDeployer() throws InterruptedException {
         deployer.stop();
     }
@@ -247,7 +251,7 @@ final class TestNode {
         released.complete(null);
         if (framework.getState() == Bundle.ACTIVE) {
             deployer.stop();
-            until("the stuck bundles are gone", () -> context.getServiceReference(CollisionHook.class) == null);
+            awaitStuckBundlesGone();
             await(beginShutdown());
         }
         lifecycle.close();
