@@ -38,7 +38,7 @@ const row = (store, each) =>
 
 const section = (store) => [
   el("h2", {}, [t(STORES[store.store]), t("Node {0}", nodeName(store.node_id)), store.limit && t("{0} of {1}", bytes(store.used), bytes(store.limit))].filter(Boolean).join(" · ")),
-  table(["Name", "Kind", "Contains", "Bytes", "Count", "Status", ""], store.owners.map((each) => row(store, each))),
+  table(["Name", "Kind", "Contains", "Bytes", "Number", "State", ""], store.owners.map((each) => row(store, each))),
 ];
 
 export async function space() {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,6 +50,7 @@ class TranslationsTest {
             "expired",
             "refused",
             "session ended",
+            "session evicted",
             "session replaced",
             "deleted",
             "memory",
@@ -205,6 +207,18 @@ class TranslationsTest {
         shown.removeAll(english("ui"));
 
         assertThat(shown).isEmpty();
+    }
+
+    @Test
+    void everyDropCauseHasAnEntry() throws IOException {
+        Path causes = SourceTree.root().resolve("org.rmqtt.core/src/main/java/org/rmqtt/core/session/DropCause.java");
+
+        assertThat(Pattern.compile("(\\w+)\\(DropReason\\.")
+                        .matcher(Files.readString(causes))
+                        .results()
+                        .map(found -> found.group(1).toLowerCase(Locale.ROOT).replace('_', ' ')))
+                .isNotEmpty()
+                .isSubsetOf(english("ui"));
     }
 
     @Test
