@@ -1,8 +1,9 @@
 package org.rmqtt.core.routing;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.rmqtt.core.limits.capacity.FullMarker;
 
-/** By how much the consumers on this node have exceeded the limit of one full queue, or of full storage. Thread-safe. */
+/** By how much one full queue, or full storage, exceeds its limit. A persisted queue reports that to all nodes; otherwise each node counts its own consumers. Thread-safe. */
 public final class DrainReserve {
     /** The limit in messages. */
     public static final int MAX_MESSAGES = 10_000;
@@ -12,12 +13,26 @@ public final class DrainReserve {
 
     private final AtomicLong messages = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
+    private volatile int reportedExcess = FullMarker.NO_EXCESS;
 
     DrainReserve() {}
 
-    /** Whether the reserve covers another message. The consumers of a persisted queue may borrow from it regardless. */
-    public boolean hasRoom() {
-        return messages.get() < MAX_MESSAGES && bytes.get() < MAX_BYTES;
+    void setReportedExcess(int excess) {
+        reportedExcess = excess;
+    }
+
+    /** Whether it belongs to a queue that the journal bounds. */
+    public boolean isPersisted() {
+        return reportedExcess != FullMarker.NO_EXCESS;
+    }
+
+    /** By how many whole reserves the limit is exceeded. */
+    public int excess() {
+        int reported = reportedExcess;
+        if (reported != FullMarker.NO_EXCESS) {
+            return reported;
+        }
+        return messages.get() < MAX_MESSAGES && bytes.get() < MAX_BYTES ? 0 : 1;
     }
 
     /** How many bytes are borrowed. */

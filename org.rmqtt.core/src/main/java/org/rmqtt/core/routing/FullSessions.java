@@ -58,6 +58,12 @@ public final class FullSessions {
         return index != null && clients.containsKey(clientId);
     }
 
+    /** The excess in the marker of a session. */
+    public int reportedExcess(String clientId) {
+        DrainReserve reserve = clients.get(clientId);
+        return reserve != null && reserve.isPersisted() ? reserve.excess() : FullMarker.NO_EXCESS;
+    }
+
     /** Their client ids; a live view. */
     public Set<String> clients() {
         return clients.keySet();
@@ -152,7 +158,8 @@ public final class FullSessions {
             if (index == null) {
                 index = newIndex.get();
             }
-            clients.putIfAbsent(client.clientId(), new DrainReserve());
+            clients.computeIfAbsent(client.clientId(), id -> new DrainReserve())
+                    .setReportedExcess(FullMarker.excess(subscription));
             client.subscriptions().forEach(each -> add(client.clientId(), each));
         } else if (contains(client.clientId())) {
             remove(subscription);

@@ -16,8 +16,9 @@ import org.rmqtt.core.routing.RoutingTable;
  * Lets a client that drains a full queue or disk publish above the limits. Its acknowledgements wait behind its messages, so pausing it would be
  * a deadlock. Called on the session's loop.
  *
- * <p>The limit of a persisted queue does not apply to its own consumers. Anything else that is full lends them a bounded {@link DrainReserve}:
- * the disk, a queue that is only in memory, and the queue of other consumers, since two full queues may feed each other.
+ * <p>A persisted queue holds such a client back only while it is further above its limit than the client's own queue. A pipeline thus stops one
+ * {@link DrainReserve} above the limit, while among queues that feed each other the consumers of one always continue. A disk, or a queue that is only
+ * in memory, lends a single reserve.
  */
 public final class DrainReserves {
     private DrainReserves() {}
@@ -62,13 +63,18 @@ public final class DrainReserves {
             // the routes do not show that a follower of its queue is full
             targets.add(storage);
         }
+        int ownExcess = sources.stream().mapToInt(DrainReserve::excess).max().orElse(0);
         List<DrainReserve> usedUp = targets.stream()
-                .filter(target -> !target.hasRoom() && !(sources.contains(target) && isPersisted(session, target)))
+                .filter(target -> target.excess() > (target.isPersisted() ? ownExcess : 0))
+                // the consumer's own queue may have grown on another thread meanwhile
+                .filter(target -> !(target.isPersisted() && sources.contains(target)))
                 .toList();
         if (usedUp.isEmpty()) {
             return Verdict.ACCEPT;
         }
-        return drainsStorage || !Collections.disjoint(sources, usedUp) || (feedsItself && usedUp.contains(storage))
+        return drainsStorage
+                        || usedUp.stream().anyMatch(target -> target.excess() <= ownExcess)
+                        || (feedsItself && usedUp.contains(storage))
                 ? Verdict.REFUSE
                 : Verdict.BACKPRESSURE;
     }
@@ -79,27 +85,15 @@ public final class DrainReserves {
         Set<DrainReserve> sources = new HashSet<>();
         if (!full.isEmpty()) {
             full.consumedBy(session.clientId()).forEach(sources::add);
-            session.outbound().inflightMessages().window().inOrder(sent -> sent.ofQueue != null).stream()
-                    .map(sent -> sent.ofQueue.filter())
-                    .distinct()
-                    .flatMap(full::reserveOf)
-                    .forEach(sources::add);
+            session.outbound().queuesInFlight().forEach(queue -> full.reserveOf(queue)
+                    .forEach(sources::add));
         }
         return sources;
     }
 
-    /** Whether the journal bounds a source. A queue that is only in memory would drop acknowledged messages instead. */
-    private static boolean isPersisted(Session session, DrainReserve source) {
-        FullSessions full = session.context().delivery().routing().full();
-        return journal(session).isOn()
-                && (session.inbox().isPersistent()
-                        || full.reserveOf(session.clientId()).noneMatch(source::equals));
-    }
-
     private static boolean drainsStorage(Session session) {
         return isAnyStorageFull(session)
-                && session.outbound().inflightMessages().window().inOrder().stream()
-                        .anyMatch(sent -> isOnFullStorage(session, sent));
+                && session.outbound().inflightMessages().window().anyMatch(sent -> isOnFullStorage(session, sent));
     }
 
     private static boolean isAnyStorageFull(Session session) {

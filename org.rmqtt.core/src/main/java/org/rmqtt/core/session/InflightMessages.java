@@ -521,6 +521,9 @@ public final class InflightMessages {
     /** Removes a message from the window and from the inbox. */
     void remove(Inflight inflight) {
         window.remove(inflight);
+        if (inflight.ofQueue != null) {
+            outbound.queueDeliveries().removed(inflight.ofQueue);
+        }
         outbound.memory().settled(inflight);
         if (inflight.stored != null) {
             countDrops(inflight.state == InflightState.RELEASED ? 0 : 1);

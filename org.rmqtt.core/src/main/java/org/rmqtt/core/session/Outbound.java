@@ -11,6 +11,7 @@ import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
@@ -157,6 +158,11 @@ public final class Outbound {
     QueueDeliveries queueDeliveries() {
         queueDeliveries = queueDeliveries == null ? new QueueDeliveries(this) : queueDeliveries;
         return queueDeliveries;
+    }
+
+    /** The subscriptions to work queues that have messages in flight. */
+    Set<TopicFilter> queuesInFlight() {
+        return queueDeliveries == null ? Set.of() : queueDeliveries.filtersInFlight();
     }
 
     /** For a full session, whose client may be offline: drops the expired messages. */

@@ -87,6 +87,10 @@ final class OutboundWindow {
         size--;
     }
 
+    boolean anyMatch(Predicate<Inflight> test) {
+        return Arrays.stream(ring).anyMatch(inflight -> inflight != null && test.test(inflight));
+    }
+
     /** All entries in the order in which they were first sent. */
     List<Inflight> inOrder() {
         return inOrder(inflight -> true);

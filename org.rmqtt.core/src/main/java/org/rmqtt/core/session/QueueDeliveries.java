@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
@@ -33,6 +36,9 @@ final class QueueDeliveries {
 
     /** At most a window for each queue that the client reads. */
     private final Deque<Entry> unsent = new ArrayDeque<>();
+
+    /** How many messages each subscription has in the window. */
+    private final Map<TopicFilter, Integer> inFlightCounts = new LinkedHashMap<>(2);
 
     /** The period of the checks for timeouts. */
     private long checkMillis = MAX_CHECK_MILLIS;
@@ -145,7 +151,17 @@ final class QueueDeliveries {
         Inflight sent = new Inflight(packetId, message, qos, retain, ids, null);
         sent.ofQueue = entry;
         entry.sentNanos = env.nanoTime();
+        inFlightCounts.merge(entry.filter(), 1, Integer::sum);
         outbound.inflightMessages().add(sent);
+    }
+
+    /** An entry has left the window. */
+    void removed(Entry entry) {
+        inFlightCounts.computeIfPresent(entry.filter(), (filter, count) -> count == 1 ? null : count - 1);
+    }
+
+    Set<TopicFilter> filtersInFlight() {
+        return inFlightCounts.keySet();
     }
 
     /** The client has sent the PUBACK of an entry. A window that is being narrowed sends no other in its place. */

@@ -9,6 +9,7 @@ import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.limits.capacity.FullMarker;
+import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.InnerIds;
@@ -26,17 +27,25 @@ final class QueueLimit {
     /** A full queue accepts messages again at this part of its limit. */
     private static final double RESUME = 0.9;
 
+    /** The excess is lowered when the queue is this part of a reserve below it. */
+    private static final double HYSTERESIS = 0.25;
+
     private final Outbound outbound;
 
     /** Whether it is the queue for a peer in a broadcast cluster, which has no configured policy. */
     private final boolean isLink;
 
-    /** The publishers that wait until the marker is committed; null unless it is being added. */
+    /** The publishers that wait until the marker is committed; null unless it is being added, or its excess raised. */
     private @Nullable List<PendingMessage> publishers;
 
     private boolean isSubmitted;
     private boolean isLogged;
     private boolean isMarkedAsLarge;
+
+    /** The size of the queue at its limit; negative unless it is full. */
+    private double limitMessages = -1;
+
+    private double limitBytes;
 
     QueueLimit(Outbound outbound) {
         this.outbound = outbound;
@@ -47,7 +56,7 @@ final class QueueLimit {
         return outbound.session();
     }
 
-    /** Adds or removes the marker if the queue has reached or left its limit. */
+    /** Adds or removes the marker if the queue has reached or left its limit, and updates the excess in it. */
     void update() {
         WhenFull policy = isLink ? WhenFull.DROP_OLDEST : outbound.queuePolicy().whenFull();
         if (isSubmitted || session().isEnded() || session().residence().isRecovering()) {
@@ -63,12 +72,42 @@ final class QueueLimit {
         boolean isFull = isLarge
                 || (policy == WhenFull.REJECT && (isNoted ? usage() > RESUME : usage() >= 1))
                 || (policy != null && outbound.capacity().feedsFullNode());
-        if (isFull != isNoted) {
+        limitMessages = isFull ? limitMessages : -1;
+        int noted = isNoted ? notedExcess() : FullMarker.NO_EXCESS;
+        int excess = isFull ? excess(noted) : FullMarker.NO_EXCESS;
+        if (isFull != isNoted || excess != noted) {
             isSubmitted = true;
-            publishers = isFull ? new ArrayList<>() : null;
+            publishers = isFull && (!isNoted || excess > noted) ? new ArrayList<>() : null;
             // a standalone log would change the routing table amid a delivery
-            session().loop().execute(() -> submit(isFull));
+            session().loop().execute(() -> submit(isFull, excess));
         }
+    }
+
+    private int notedExcess() {
+        return session()
+                .context()
+                .delivery()
+                .routing()
+                .full()
+                .reportedExcess(session().clientId());
+    }
+
+    /** By how many whole {@linkplain DrainReserve reserves} the full queue exceeds its limit. */
+    private int excess(int noted) {
+        if (!session().inbox().isPersistent() || !persistence().journal().node().isOn()) {
+            return FullMarker.NO_EXCESS;
+        }
+        double messages = (double) SessionSpace.storedMessages(session());
+        double bytes = (double) SessionSpace.journalBytes(session());
+        if (limitMessages < 0) {
+            // after a restart or failover, it may be far above its limit already
+            double usage = Math.max(1, outbound.queuePolicy().usage());
+            limitMessages = messages / usage;
+            limitBytes = bytes / usage;
+        }
+        double reserves = Math.max(
+                (messages - limitMessages) / DrainReserve.MAX_MESSAGES, (bytes - limitBytes) / DrainReserve.MAX_BYTES);
+        return Math.max(0, (int) (reserves < noted ? reserves + HYSTERESIS : reserves));
     }
 
     /** The queue in relation to its nearest limit. */
@@ -92,7 +131,7 @@ final class QueueLimit {
         return session().context().delivery().persistence();
     }
 
-    private void submit(boolean isFull) {
+    private void submit(boolean isFull, int excess) {
         Session session = session();
         SessionServices services = session.context().services();
         if (isFull && !isLogged) {
@@ -109,6 +148,7 @@ final class QueueLimit {
         long number = session.nextCommandNumber();
         Command command = FullMarker.command(
                 isFull ? Capacity.FULL : Capacity.AVAILABLE,
+                excess,
                 services.node(),
                 session.clientId(),
                 session.epoch(),

@@ -62,7 +62,7 @@ class ConsumeAndPublishTest extends ClusterScenario {
     }
 
     /** A result is the text of its job and a plus sign. Jobs that have so many of those have no result. */
-    private SimClient worker(String id, String target, int generations, int size) {
+    private SimClient worker(String id, int node, String target, int generations, int size) {
         SimClient worker =
                 new SimClient(cluster, id, false).withoutPublishWindow().withLatency(100);
         worker.acknowledgeManually(job -> {
@@ -72,12 +72,12 @@ class ConsumeAndPublishTest extends ClusterScenario {
             }
             acknowledge(worker, job);
         });
-        connect(worker, cluster.nodes().size());
+        connect(worker, node);
         return worker;
     }
 
     private SimClient startWorker(String id, String queue, String target, int generations, int size) {
-        SimClient worker = worker(id, target, generations, size);
+        SimClient worker = worker(id, cluster.nodes().size(), target, generations, size);
         worker.subscribe(filterOf(queue), QoS.AT_LEAST_ONCE);
         return worker;
     }
@@ -113,6 +113,20 @@ class ConsumeAndPublishTest extends ClusterScenario {
         SimClient other = startWorker("other", "b", "a", generations, size);
 
         until("all are done", () -> one.deliveries().size() + other.deliveries().size() == jobs * (generations + 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void twoFullQueuesThatEnlargeEachOtherDrain(int nodes) {
+        start(nodes);
+        int jobs = fill("a", 0) + fill("b", 0);
+        SimClient one = worker("one", 1, "b", 1, LARGE);
+        SimClient other = worker("other", nodes, "a", 1, LARGE);
+        one.subscribe(filterOf("a"), QoS.AT_LEAST_ONCE);
+        other.subscribe(filterOf("b"), QoS.AT_LEAST_ONCE);
+
+        until("all are done", () -> one.deliveries().size() + other.deliveries().size() == 2 * jobs);
+        assertThat(List.of(one, other)).allMatch(worker -> worker.visits().size() == 1);
     }
 
     @ParameterizedTest
@@ -179,9 +193,10 @@ class ConsumeAndPublishTest extends ClusterScenario {
         assertThat(worker.isConnected()).isEqualTo(!isClean);
     }
 
-    @Test
-    void theNextQueueOfAPipelineStopsAtTheReserveHoweverManyWorkersFeedIt() {
-        start(1);
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theNextQueueOfAPipelineStopsAtTheReserveHoweverManyWorkersFeedIt(int nodes) {
+        start(nodes);
         fill("a", 0);
         fill("b", 0);
         List<SimClient> workers = IntStream.range(0, 3)
@@ -216,7 +231,7 @@ class ConsumeAndPublishTest extends ClusterScenario {
         SimClient archive = persistent("archive", 1);
         subscribe(archive, "out", QoS.AT_LEAST_ONCE);
         archive.disconnect();
-        SimClient worker = worker("worker", "out", 1, 0);
+        SimClient worker = worker("worker", nodes, "out", 1, 0);
         subscribe(worker, topic.equals("in") ? topic : filterOf(topic), QoS.AT_LEAST_ONCE);
         worker.disconnect();
         settle();
