@@ -119,6 +119,13 @@ public final class NodeJournal {
         return current == null ? StoreUsage.UNLIMITED : new StoreUsage(current.usedBytes(), current.limitBytes());
     }
 
+    /** By how much the records that compaction cannot remove exceed the size at which the quota makes the journal full. */
+    public long excessBytes() {
+        Journal current = journal;
+        long excess = current == null ? 0 : current.usedBytes() - current.quotaBytes();
+        return current == null || excess <= 0 ? 0 : Math.max(0, excess - current.reclaimableBytes());
+    }
+
     /** Whether other files leave the journal less than a tenth of its quota, so that its content is not why it is full. */
     public boolean isCrowdedOut() {
         Journal current = journal;

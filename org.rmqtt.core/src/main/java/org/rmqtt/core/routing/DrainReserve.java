@@ -51,6 +51,11 @@ public final class DrainReserve {
         bytes.addAndGet(size);
     }
 
+    /** So many bytes are known to be above the limit, whether or not this process has lent them. */
+    public void raiseTo(long excessBytes) {
+        bytes.accumulateAndGet(Math.min(excessBytes, MAX_BYTES), Math::max);
+    }
+
     /** A consumer has acknowledged a message. */
     public void repay(long size) {
         messages.updateAndGet(used -> Math.max(0, used - 1));

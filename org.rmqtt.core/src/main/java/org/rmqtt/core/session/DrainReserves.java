@@ -63,6 +63,10 @@ public final class DrainReserves {
             // the routes do not show that a follower of its queue is full
             targets.add(storage);
         }
+        if (targets.contains(storage)) {
+            // the count does not survive a restart, and misses what was in flight when the journal became full
+            storage.raiseTo(journal(session).excessBytes());
+        }
         int ownExcess = sources.stream().mapToInt(DrainReserve::excess).max().orElse(0);
         List<DrainReserve> usedUp = targets.stream()
                 .filter(target -> target.excess() > (target.isPersisted() ? ownExcess : 0))

@@ -224,6 +224,24 @@ class ConsumeAndPublishTest extends ClusterScenario {
         assertThat(isMqtt5 ? worker.isQuiet() : !worker.isConnected()).isTrue();
     }
 
+    @Test
+    void aRestartDoesNotRenewTheReserveOfAFullDisk() {
+        start(1);
+        int quota = 16 * LARGE;
+        cluster.node(1).setQuota(quota);
+        fill("a", 0);
+        int accepted = 0;
+        for (int run = 0; run < 2; run++) {
+            SimClient worker = busyWorker(new SimClient(cluster, "worker" + run, true), filterOf("a"));
+            accepted += publishAll(worker, "a", 40, LARGE);
+            cluster.node(1).kill();
+            cluster.start();
+            settle();
+        }
+
+        assertThat(accepted).isBetween(quota / LARGE, (quota + DrainReserve.MAX_BYTES) / LARGE);
+    }
+
     @ParameterizedTest
     @CsvSource({"1, in", "3, in", "1, long", "3, long"})
     void aWorkerDrainsAFullDisk(int nodes, String topic) {
