@@ -1,7 +1,6 @@
 package org.rmqtt.core.session;
 
 import java.util.concurrent.TimeUnit;
-import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 
 /**
@@ -32,7 +31,7 @@ final class RetainedFirst {
     /** Sends a live message, now or later. */
     void accept(Queued entry) {
         if (!isOvertaken && retained.isReplaying() && outbound.isLive()) {
-            if (!followsRetained(entry.message())) {
+            if (!followsRetained(entry)) {
                 sendWaiting();
                 send(entry);
                 return;
@@ -51,12 +50,18 @@ final class RetainedFirst {
         send(entry);
     }
 
-    /** A client may publish a marker to itself, to find the end of the retained messages. */
-    private boolean followsRetained(Message message) {
-        Origin origin = message.origin();
-        return (origin.kind() == Origin.Kind.CUSTOM
-                        && outbound.session().clientId().equals(origin.clientId()))
-                || retained.mayReplay(message.topic());
+    /**
+     * A client may publish a marker to itself, to find the end of the retained messages. Nothing overtakes what is queued ahead of a persisted
+     * message, so any other such message follows them only if that can delay no other subscription.
+     */
+    private boolean followsRetained(Queued entry) {
+        Session session = outbound.session();
+        Origin origin = entry.message().origin();
+        if (origin.kind() == Origin.Kind.CUSTOM && session.clientId().equals(origin.clientId())) {
+            return true;
+        }
+        return (!session.inbox().stores(entry.qos()) || session.subscriptions() == 1)
+                && retained.mayReplay(entry.message().topic());
     }
 
     private void delay(Queued entry) {

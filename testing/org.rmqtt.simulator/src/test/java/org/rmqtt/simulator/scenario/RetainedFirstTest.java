@@ -24,6 +24,10 @@ class RetainedFirstTest extends ClusterScenario {
     private SimClient subscriber;
 
     private void start(boolean isClean) {
+        start(isClean, "commands", "t/#");
+    }
+
+    private void start(boolean isClean, String... filters) {
         create(1, SimCluster.Settings.of(1)).start();
         publisher = clean("publisher", 1);
         IntStream.range(0, RETAINED)
@@ -33,8 +37,9 @@ class RetainedFirstTest extends ClusterScenario {
         subscriber = new SimClient(cluster, "subscriber", isClean).withMaxQueued(MAX_QUEUED);
         subscriber.acknowledgeManually(unacknowledged::add);
         connect(subscriber, 1);
-        subscribe(subscriber, "commands", QoS.AT_LEAST_ONCE);
-        subscribe(subscriber, "t/#", QoS.AT_LEAST_ONCE);
+        for (String filter : filters) {
+            subscribe(subscriber, filter, QoS.AT_LEAST_ONCE);
+        }
     }
 
     private void receive(int count) {
@@ -46,7 +51,7 @@ class RetainedFirstTest extends ClusterScenario {
     @ParameterizedTest
     @CsvSource({"true, AT_MOST_ONCE", "true, AT_LEAST_ONCE", "false, AT_MOST_ONCE", "false, AT_LEAST_ONCE"})
     void liveMessagesFollowAndTheirPublisherDoesNotWait(boolean isClean, QoS qos) {
-        start(isClean);
+        start(isClean, "t/#");
         publisher.publish("t/live", "first", QoS.AT_MOST_ONCE);
         publisher.publish("t/live", "second", qos);
         settle();
@@ -64,7 +69,7 @@ class RetainedFirstTest extends ClusterScenario {
         int window = subscriber.deliveries().size();
         publisher.publish("commands", "stop", qos);
         settle();
-        publisher.publish("t/live", "later", qos);
+        publisher.publish("t/live", "later", isClean ? qos : QoS.AT_MOST_ONCE);
         settle();
 
         receive(RETAINED + 2);
@@ -72,15 +77,19 @@ class RetainedFirstTest extends ClusterScenario {
         assertThat(subscriber.received()).endsWith("later");
     }
 
-    @Test
-    void liveMessagesOfDifferentSubscriptionsStayInOrder() {
-        start(true);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void liveMessagesOfDifferentSubscriptionsStayInOrderAndWaitOnlyForTheWindow(boolean isClean) {
+        start(isClean);
+        settle();
+        int window = subscriber.deliveries().size();
         publisher.publish("t/live", "first", QoS.AT_LEAST_ONCE);
         publisher.publish("commands", "second", QoS.AT_LEAST_ONCE);
         settle();
 
         receive(RETAINED + 2);
         assertThat(subscriber.received()).containsSequence("first", "second");
+        assertThat(subscriber.received().indexOf("first")).isEqualTo(window).isLessThan(RETAINED);
     }
 
     @ParameterizedTest
