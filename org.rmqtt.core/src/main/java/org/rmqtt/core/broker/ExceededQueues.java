@@ -2,11 +2,11 @@ package org.rmqtt.core.broker;
 
 import java.util.List;
 import java.util.Optional;
-import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.core.routing.FullSessions;
+import org.rmqtt.core.session.SessionNames;
 import org.rmqtt.state.InnerIds;
 
 /** The alarms for full queues that the consumers on this node have filled beyond their limits. Any thread. */
@@ -27,11 +27,10 @@ final class ExceededQueues {
 
     private static Condition condition(String clientId) {
         Optional<String> workQueue = InnerIds.workQueue(clientId);
-        SpaceOwner client = new SpaceOwner(SpaceOwner.Data.SESSIONS, SpaceOwner.Type.CLIENT, clientId);
         return new Condition(
                 AlarmKind.QUEUE,
                 workQueue.orElse(clientId),
-                workQueue.map(name -> "queue " + name).orElse("the queue of " + SpaceMonitor.describe(client))
+                workQueue.map(name -> "queue " + name).orElse("the queue of " + SessionNames.describe(clientId))
                         + " exceeds its limit: consumers publish to it while it is full, and pausing them would be a deadlock");
     }
 }

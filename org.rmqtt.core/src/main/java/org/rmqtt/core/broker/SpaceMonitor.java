@@ -26,6 +26,7 @@ import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.capacity.StoreUsage;
 import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.limits.space.SpaceGuard;
+import org.rmqtt.core.session.SessionNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +49,6 @@ final class SpaceMonitor implements SpaceGuard {
     private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int OWNERS_IN_ALARM = 3;
-    private static final int NAME_LENGTH = 64;
 
     private final Broker broker;
     private volatile Map<Store, SpaceView> counted = Map.of();
@@ -198,11 +198,10 @@ final class SpaceMonitor implements SpaceGuard {
                 + "%)";
     }
 
-    /** Clients choose their names, and must not be able to forge a part of the log. */
     static String describe(SpaceOwner owner) {
-        String name =
-                owner.name().length() > NAME_LENGTH ? owner.name().substring(0, NAME_LENGTH) + "..." : owner.name();
-        return word(owner.type()) + " \"" + name.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}\"]", "?") + '"';
+        return owner.type() == SpaceOwner.Type.CLIENT
+                ? SessionNames.describe(owner.name())
+                : word(owner.type()) + " " + SessionNames.quote(owner.name());
     }
 
     private static long percent(long bytes, StoreUsage usage) {

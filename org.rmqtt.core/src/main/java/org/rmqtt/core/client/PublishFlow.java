@@ -344,7 +344,7 @@ final class PublishFlow {
         boolean isFromReserve = verdict == Verdict.ACCEPT;
         if (rejection != null && !isFromReserve) {
             if (v5) {
-                routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, rejection.text());
+                routing.reject(message, qos, packetId, rejection, rejection.text());
             } else {
                 client.backpressure()
                         .awaitCapacity(
@@ -359,7 +359,7 @@ final class PublishFlow {
         }
         if (lacksRoom) {
             if (v5 && persistence.isUnwritable() && !isFromReserve) {
-                routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, "the session storage is full");
+                routing.reject(message, qos, packetId, Rejection.STORAGE_FULL, "the session storage is full");
                 return;
             }
             // this one is acknowledged when there is room again; the next one is not read before

@@ -13,6 +13,7 @@ import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.limits.budget.Steps;
+import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.DropCause;
@@ -116,8 +117,18 @@ final class PublishRouting {
     }
 
     void refuse(Message message, QoS qos, int packetId, ReasonCode reason, String detail, DropCause cause) {
-        context.counters().add(Counter.PUBLISH_ERROR);
         context.clientEvents().publishRefused(session, message, cause, !v5 && qos != QoS.AT_MOST_ONCE);
+        sendRefusal(qos, packetId, reason, detail);
+    }
+
+    /** Only for MQTT 5.0; other publishers wait. */
+    void reject(Message message, QoS qos, int packetId, Rejection rejection, String detail) {
+        context.clientEvents().publishRejected(session, message, rejection);
+        sendRefusal(qos, packetId, ReasonCode.QUOTA_EXCEEDED, detail);
+    }
+
+    private void sendRefusal(QoS qos, int packetId, ReasonCode reason, String detail) {
+        context.counters().add(Counter.PUBLISH_ERROR);
         if (qos == QoS.EXACTLY_ONCE) {
             if (v5) {
                 session.unreleased().remove(packetId);

@@ -20,7 +20,7 @@ import org.rmqtt.state.InnerIds;
 public final class CapacityTable {
     private final RoutingTable table;
     private final FullSessions queues;
-    private final DrainReserve storageReserve = new DrainReserve();
+    private final DrainReserve storageReserve = new DrainReserve("");
     private volatile Supplier<ClusterCapacity> storage = () -> ClusterCapacity.AVAILABLE;
 
     CapacityTable(RoutingTable table, FullSessions queues) {

@@ -11,11 +11,19 @@ public final class DrainReserve {
     /** The limit in bytes. */
     public static final int MAX_BYTES = 16 << 20;
 
+    private final String clientId;
     private final AtomicLong messages = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
     private volatile int reportedExcess = FullMarker.NO_EXCESS;
 
-    DrainReserve() {}
+    DrainReserve(String clientId) {
+        this.clientId = clientId;
+    }
+
+    /** The session whose queue is full; empty for storage. */
+    public String clientId() {
+        return clientId;
+    }
 
     void setReportedExcess(int excess) {
         reportedExcess = excess;

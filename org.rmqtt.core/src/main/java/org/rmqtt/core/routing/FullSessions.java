@@ -153,12 +153,12 @@ public final class FullSessions {
             FilterIndex<Subscribers> filters = Objects.requireNonNullElseGet(index, newIndex);
             index = filters;
             closedByPeers.add(subscription);
-            subscribersOf(filters, closed).plain.putIfAbsent(subscription, new DrainReserve());
+            subscribersOf(filters, closed).plain.putIfAbsent(subscription, new DrainReserve(client.clientId()));
         } else if (FullMarker.is(subscription)) {
             if (index == null) {
                 index = newIndex.get();
             }
-            clients.computeIfAbsent(client.clientId(), id -> new DrainReserve())
+            clients.computeIfAbsent(client.clientId(), DrainReserve::new)
                     .setReportedExcess(FullMarker.excess(subscription));
             client.subscriptions().forEach(each -> add(client.clientId(), each));
         } else if (contains(client.clientId())) {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.session;
 
+import java.util.Comparator;
 import java.util.List;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.DropReason;
@@ -11,9 +12,11 @@ import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.EventType;
+import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -286,6 +289,26 @@ public final class ClientEvents {
             drops.addUnlogged(session, cause, 1, message);
         }
         emitDropped(session, message, cause.reason);
+    }
+
+    /** An MQTT 5.0 client is told that its message was rejected for lack of capacity. */
+    public void publishRejected(Session session, Message message, Rejection rejection) {
+        counters.add(Counter.DROPPED_REFUSED);
+        drops.addRejected(session, message, limitOf(session, message, rejection));
+        emitDropped(session, message, DropReason.REFUSED);
+    }
+
+    /** Names one of the full queues that a message would go to, or the journal's quota. */
+    private static String limitOf(Session publisher, Message message, Rejection rejection) {
+        if (rejection != Rejection.QUEUE_FULL) {
+            return "storage.disk.max_size";
+        }
+        return publisher.context().delivery().reservesFor(publisher.clientId(), message.topic(), false).stream()
+                .map(DrainReserve::clientId)
+                .filter(clientId -> !clientId.isEmpty())
+                .min(Comparator.naturalOrder())
+                .map(full -> SessionNames.describe(full) + ": " + DropCause.QUEUE_FULL.key(full))
+                .orElse("");
     }
 
     /** A message does not reach the client of a session. */

@@ -61,7 +61,9 @@ public final class DropHistory {
 
     private static long weight(String clientId, DropTally tally) {
         String topic = tally.lastTopic();
-        return RECORD_BYTES + 2L * (clientId.length() + (topic == null ? 0 : topic.length()));
+        String key = tally.lastKey();
+        return RECORD_BYTES
+                + 2L * (clientId.length() + (topic == null ? 0 : topic.length()) + (key == null ? 0 : key.length()));
     }
 
     /** The drops of a client's earlier sessions, plus the given ones of its current session. */

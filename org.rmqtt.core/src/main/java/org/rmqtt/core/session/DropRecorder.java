@@ -66,7 +66,15 @@ public final class DropRecorder {
     }
 
     void addUnlogged(Session session, DropCause cause, int count, @Nullable Message message) {
-        DropTally tally = tally(count, message);
+        record(session, cause, tally(count, message));
+    }
+
+    /** Records a PUBLISH that was rejected for lack of capacity, and which limit that was. */
+    void addRejected(Session publisher, Message message, String key) {
+        record(publisher, DropCause.REFUSED, tally(1, message).withKey(key));
+    }
+
+    private void record(Session session, DropCause cause, DropTally tally) {
         session.drops().add(cause, tally);
         if (session.isEnded()) {
             services.registry().drops().add(session.clientId(), cause, tally);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.broker.BrokerAccess;
@@ -222,6 +223,23 @@ class ConsumeAndPublishTest extends ClusterScenario {
 
         assertThat(publishAll(worker, "a", 50, LARGE)).isBetween(28, (quota + DrainReserve.MAX_BYTES) / LARGE);
         assertThat(isMqtt5 ? worker.isQuiet() : !worker.isConnected()).isTrue();
+    }
+
+    @Test
+    void theRecordOfARejectionAndTheSpaceAlarmNameTheQueue() {
+        start(1);
+        cluster.node(1).setQuota(1 << 20);
+        fill("a", 0);
+        assertThat(await(runtime(1).drops("source")).orElseThrow().causes())
+                .extracting(DropView.Cause::key)
+                .containsExactly("queue \"a\": max_size, max_messages");
+
+        fill("long", 16 << 10);
+        await(runtime(1).space());
+        assertThat(BrokerAccess.alarms(broker(1), "space"))
+                .singleElement()
+                .asString()
+                .contains("Largest owners: queue \"long\"");
     }
 
     @Test
