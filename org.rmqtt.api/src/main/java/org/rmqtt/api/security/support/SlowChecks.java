@@ -15,7 +15,7 @@ import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.security.AuthDecision;
 
 /**
- * Checks credentials beside the loops, on half of the processors and on those that are idle. Clients take turns, as in {@link FairSlots}.
+ * Checks credentials beside the loops, on one thread per processor. Clients take turns, as in {@link FairSlots}.
  * Its threads end when they are idle, so what is under way when a
  * plug-in stops is still answered. Thread-safe.
  */
@@ -35,8 +35,6 @@ public final class SlowChecks {
 
     private final ThreadPoolExecutor threads;
     private final FairSlots slots;
-    private final IdleProcessors idle;
-    private volatile boolean hasFixedCount;
 
     /** Bounds the checks that wait for something else before they join the queue. */
     private final Semaphore deferredBytes = new Semaphore(MAX_BYTES);
@@ -47,14 +45,11 @@ public final class SlowChecks {
     public SlowChecks(String name) {
         int processors = Runtime.getRuntime().availableProcessors();
         threads = threads(name, processors);
-        idle = new IdleProcessors(processors);
-        slots = new FairSlots(
-                processors, MAX_BYTES, inUse -> !hasFixedCount && inUse >= idle.limit(), System::nanoTime);
+        slots = new FairSlots(processors, MAX_BYTES);
     }
 
     /** Sets how many checks run at a time; for checks that wait for a server rather than compute. */
     public void setThreads(int count) {
-        hasFixedCount = true;
         threads.setCorePoolSize(count);
         slots.setLimit(count);
     }
@@ -146,7 +141,7 @@ public final class SlowChecks {
                 refused.increment();
                 return BUSY;
             }
-            AuthDecision decision = idle.measure(check);
+            AuthDecision decision = check.get();
             if (decision instanceof AuthDecision.Deny) {
                 slot.failed();
             } else {
