@@ -51,12 +51,20 @@ final class Downlink {
                 scheduler.afterMillis(STEP_MILLIS, this::transmit);
             }
         }
-        isWritable &= writtenBytes - deliveredBytes < HIGH_WATER_BYTES;
+        isWritable &= writtenBytes - deliveredBytes < highWaterBytes();
+    }
+
+    private long stepBytes() {
+        return (long) pace.get().bytesPerSecond() * STEP_MILLIS / 1000;
+    }
+
+    /** The buffer is refilled once per step, so a smaller one would limit a fast link below its pace. */
+    private long highWaterBytes() {
+        return Math.max(HIGH_WATER_BYTES, 2 * stepBytes());
     }
 
     private void transmit() {
-        long step = (long) pace.get().bytesPerSecond() * STEP_MILLIS / 1000;
-        deliveredBytes = Math.min(writtenBytes, deliveredBytes + step);
+        deliveredBytes = Math.min(writtenBytes, deliveredBytes + stepBytes());
         while (!sendBuffer.isEmpty() && sendBuffer.element().endOffset <= deliveredBytes) {
             receiveBuffer.add(sendBuffer.remove());
         }
@@ -64,7 +72,7 @@ final class Downlink {
             scheduler.afterMillis(STEP_MILLIS, this::transmit);
         }
         consume();
-        if (!isWritable && writtenBytes - deliveredBytes < HIGH_WATER_BYTES / 2) {
+        if (!isWritable && writtenBytes - deliveredBytes < highWaterBytes() / 2) {
             isWritable = true;
             onWritable.run();
         }
