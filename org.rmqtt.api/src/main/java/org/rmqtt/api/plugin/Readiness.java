@@ -23,6 +23,11 @@ public interface Readiness {
         return "";
     }
 
+    /** Whether clients can use the node as far as this plug-in is concerned, which may hold despite a {@link #trouble}. Any thread. */
+    default boolean servesClients() {
+        return trouble().isEmpty();
+    }
+
     /**
      * Whether a cluster plug-in waits for other nodes, without ever having belonged to a cluster. The listeners then open and refuse
      * CONNECT, because a script may start the next node only when this one listens. Any thread.

@@ -6,7 +6,7 @@
  * <p>Plug-ins import {@code [1.0,1.1)} because they implement these interfaces.
  */
 @Export
-@Version("1.4.0")
+@Version("1.5.0")
 package org.rmqtt.api.plugin;
 
 import org.osgi.annotation.bundle.Export;

@@ -175,4 +175,9 @@ public final class JournalComponent implements Readiness {
         String stall = broker.cluster().disks().journalStall();
         return stall.isEmpty() ? supervisor.trouble() : stall;
     }
+
+    @Override
+    public boolean servesClients() {
+        return broker.cluster().disks().journalStall().isEmpty() && supervisor.servesClients();
+    }
 }

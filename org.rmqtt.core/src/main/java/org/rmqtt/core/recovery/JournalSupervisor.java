@@ -111,6 +111,14 @@ public final class JournalSupervisor {
         return node.recovery();
     }
 
+    /** Whether clients can receive their stored messages here. A journal that is full or cannot write still allows that, and needs it. */
+    public boolean servesClients() {
+        return trouble().isEmpty()
+                || (failure.isEmpty()
+                        && node.readable() != null
+                        && !node.clusterCapacity().mustHandOver());
+    }
+
     /** Why nothing can be persisted, for operators; empty if there is no problem. Does not block. */
     public String trouble() {
         String reason = failure;

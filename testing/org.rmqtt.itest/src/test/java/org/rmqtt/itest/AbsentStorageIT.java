@@ -75,6 +75,7 @@ class AbsentStorageIT {
             bundle(broker, "stop");
             CompletableFuture<?> acknowledged = publisher.send("t", "2", 1, false);
             api.await("/health/check", answer -> answer.text().contains("the session storage is not running"));
+            assertThat(api.get("/health/ready").status()).isEqualTo(503);
             assertThat(acknowledged).isNotDone();
             bundle(broker, "start");
             acknowledged.get(1, TimeUnit.MINUTES);

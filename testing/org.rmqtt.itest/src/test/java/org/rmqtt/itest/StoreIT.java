@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Jvm;
@@ -107,6 +108,7 @@ class StoreIT {
     void aFullStorageTakesNothingUntilSomebodyMakesRoom() throws Exception {
         try (BrokerProcess broker = in(directory)
                         .plugin("rmqtt-session-storage", "storage.disk.max_size = \"16MB\"\n")
+                        .plugin("rmqtt-http-api", "")
                         .start();
                 Client publisher = Client.clean("publisher", broker.port())) {
             try (Client client = Client.durable("stays", broker.port())) {
@@ -126,6 +128,12 @@ class StoreIT {
                     .isPositive();
             publishUntilRefused(publisher, "second");
             broker.awaitLine(line -> line.contains("The session storage is full"));
+            Api api = new Api(broker);
+            assertThat(api.get("/health/check/1").status()).isEqualTo(503);
+            assertThat(api.get("/health/ready").status())
+                    .as("a balancer must not take its consumers away")
+                    .isEqualTo(200);
+            assertThat(api.get("/health/replicated").status()).isEqualTo(200);
             try (Client client = Client.durable("stays", broker.port())) {
                 // not by the whole text, which is long
                 assertThat(client.next(taken.size()).equals(taken)).isTrue();

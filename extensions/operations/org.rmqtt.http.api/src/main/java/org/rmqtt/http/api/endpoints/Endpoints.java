@@ -75,12 +75,12 @@ public final class Endpoints {
                 "/health/ready",
                 "is_ready",
                 "Readiness probe: returns 200 if this node serves clients, otherwise 503",
-                request -> status(queries.ask(queries.self(), "health")).thenApply(Endpoints::yesOrNo));
+                request -> readiness().thenApply(Endpoints::yesOrNo));
         get(
                 "/health/replicated",
                 "is_replicated",
                 "Startup probe: returns 200 if this node is ready and no data is under-replicated, otherwise 503",
-                request -> status(queries.ask(queries.self(), "health")).thenCompose(this::replicated));
+                request -> readiness().thenCompose(this::replicated));
         for (String what : List.of("cluster", "listeners")) {
             get(
                     "/" + what,
@@ -239,12 +239,16 @@ public final class Endpoints {
     }
 
     private CompletionStage<Reply> nodeHealth(Request request) {
-        return status(one(request, "health"));
+        return status(one(request, "health"), "running");
     }
 
-    private static CompletionStage<Reply> status(CompletionStage<JsonElement> health) {
+    private CompletionStage<Reply> readiness() {
+        return status(queries.ask(queries.self(), "health"), "ready");
+    }
+
+    private static CompletionStage<Reply> status(CompletionStage<JsonElement> health, String field) {
         return health.thenApply(
-                json -> Reply.json(json.getAsJsonObject().get("running").getAsBoolean() ? 200 : 503, json));
+                json -> Reply.json(json.getAsJsonObject().get(field).getAsBoolean() ? 200 : 503, json));
     }
 
     /** A stuck event loop makes the node unhealthy, and would never answer the second query. */

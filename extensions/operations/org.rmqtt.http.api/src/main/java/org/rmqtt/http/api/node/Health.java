@@ -73,7 +73,7 @@ public final class Health {
         List<String> stuck = stuckLoops();
         return stuck.isEmpty()
                 ? runtime.cluster().thenApply(this::check)
-                : CompletableFuture.completedFuture(show(stuck, 0));
+                : CompletableFuture.completedFuture(show(stuck, false, 0));
     }
 
     /** Describes each event loop that is stuck. */
@@ -95,13 +95,23 @@ public final class Health {
         List<String> troubles = subjects().stream()
                 .flatMap(subject -> troubles(subject, cluster).stream())
                 .toList();
-        return show(troubles, cluster.leaderId());
+        return show(troubles, servesClients(cluster), cluster.leaderId());
     }
 
-    private JsonObject show(List<String> troubles, long leaderId) {
+    /** A node that is short of disk space or memory stays ready, because only its consumers can free them. */
+    private boolean servesClients(ClusterView cluster) {
+        return cluster(cluster).isEmpty()
+                && listeners().isEmpty()
+                && plugins.stream()
+                        .filter(plugin -> plugin.plugin().equals(STORAGE))
+                        .allMatch(Readiness::servesClients);
+    }
+
+    private JsonObject show(List<String> troubles, boolean isReady, long leaderId) {
         JsonObject json = new JsonObject();
         json.addProperty("node_id", runtime.nodeId());
         json.addProperty("running", troubles.isEmpty());
+        json.addProperty("ready", isReady);
         json.addProperty("leader_id", leaderId);
         json.addProperty("descr", troubles.isEmpty() ? "ok" : String.join("; ", troubles));
         json.add("troubles", Json.GSON.toJsonTree(troubles));
