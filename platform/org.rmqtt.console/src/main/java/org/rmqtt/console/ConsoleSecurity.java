@@ -29,6 +29,8 @@ import org.rmqtt.api.login.LoginException;
 import org.rmqtt.api.login.Logins;
 import org.rmqtt.api.login.Operator;
 import org.rmqtt.api.operation.AuditLog;
+import org.rmqtt.support.login.LimitExceededException;
+import org.rmqtt.support.login.SignInLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +49,7 @@ public final class ConsoleSecurity implements SecurityProvider {
     private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
     private static final String FILE = "console.password";
     private static final String BASIC = "Basic ";
+    private static final int TOO_MANY_REQUESTS = 429;
 
     /** Access to the console. */
     @ObjectClassDefinition(name = "RMQTT console", description = "Credentials for the web console. All live.")
@@ -67,6 +70,7 @@ public final class ConsoleSecurity implements SecurityProvider {
     }
 
     private final Path file;
+    private final SignInLimit limit = new SignInLimit(System::nanoTime);
     private volatile String user;
     private volatile ConsolePassword password;
 
@@ -115,9 +119,14 @@ public final class ConsoleSecurity implements SecurityProvider {
             return null;
         }
         Optional<Operator> signedIn = signedIn(request);
-        Optional<Operator> operator = signedIn.filter(Operator::isAdministrator)
-                .or(() -> basic(request))
-                .or(() -> signedIn);
+        Optional<Operator> operator = signedIn.filter(Operator::isAdministrator);
+        try {
+            operator = operator.isPresent() ? operator : basic(request).or(() -> signedIn);
+        } catch (LimitExceededException e) {
+            response.setHeader("Retry-After", "30");
+            refuse(response, TOO_MANY_REQUESTS, "Too many failed sign-ins; try again in a minute");
+            return null;
+        }
         if (operator.isEmpty()) {
             challenge(response, "Enter an account or the console's password");
             return null;
@@ -153,12 +162,19 @@ public final class ConsoleSecurity implements SecurityProvider {
     }
 
     /** The console's own user, or a local account. */
-    private Optional<Operator> basic(HttpServletRequest request) {
+    private Optional<Operator> basic(HttpServletRequest request) throws LimitExceededException {
         String header = request.getHeader("Authorization");
         if (header == null) {
             return Optional.empty();
         }
         String[] credentials = decode(header).split(":", 2);
+        // an account may have the name of the console's user, and its correct password is no failure
+        return credentials[0].equals(user)
+                ? limit.attempt(SignInLimit.network(request.getRemoteAddr()), user, () -> verify(credentials, request))
+                : verify(credentials, request);
+    }
+
+    private Optional<Operator> verify(String[] credentials, HttpServletRequest request) {
         String why = "invalid user name or password";
         Logins accounts = logins;
         if (credentials.length == 2

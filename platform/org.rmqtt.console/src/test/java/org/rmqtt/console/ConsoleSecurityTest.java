@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.BundleContext;
+import org.rmqtt.support.login.SignInLimit;
 
 class ConsoleSecurityTest {
     private static final String KEPT = "gehéim:1";
@@ -31,6 +32,7 @@ class ConsoleSecurityTest {
     private final Map<String, Object> response = new HashMap<>();
 
     private Path file;
+    private String address = "192.0.2.1";
 
     @BeforeEach
     void keepAPassword(@TempDir Path data) throws IOException {
@@ -61,6 +63,7 @@ class ConsoleSecurityTest {
                 stub(HttpServletRequest.class, (method, arguments) -> switch (method) {
                     case "getHeader" -> header;
                     case "getMethod" -> "GET";
+                    case "getRemoteAddr" -> address;
                     default -> null;
                 }),
                 stub(
@@ -86,6 +89,21 @@ class ConsoleSecurityTest {
 
         assertThat(ask(security, basic(credentials))).isNull();
         assertThat(response).containsEntry("setStatus", 401);
+    }
+
+    @Test
+    void failuresAreLimitedByAddressWithoutTheHttpApi() throws IOException {
+        ConsoleSecurity security = start();
+        for (int attempt = 0; attempt < SignInLimit.FAILURES_PER_NAME; attempt++) {
+            assertThat(ask(security, basic("admin:" + KEPT))).isEqualTo("admin");
+            assertThat(ask(security, basic("admin:wrong"))).isNull();
+            assertThat(response).containsEntry("setStatus", 401);
+        }
+
+        assertThat(ask(security, basic("admin:" + KEPT))).isNull();
+        assertThat(response).containsEntry("setStatus", 429);
+        address = "192.0.2.2";
+        assertThat(ask(security, basic("admin:" + KEPT))).isEqualTo("admin");
     }
 
     @ParameterizedTest
