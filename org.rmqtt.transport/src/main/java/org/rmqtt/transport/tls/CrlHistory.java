@@ -40,6 +40,16 @@ record CrlHistory(List<AcceptedCrl> lists) {
         return lists.stream().anyMatch(list -> list.source().equals(source));
     }
 
+    /** The lists that one of these CAs has signed, as lists that no source has to provide. */
+    CrlHistory signedBy(List<X509Certificate> authorities) {
+        List<String> signers =
+                authorities.stream().map(AcceptedCrl::fingerprint).toList();
+        return new CrlHistory(lists.stream()
+                .filter(list -> signers.contains(list.scope().signer()))
+                .map(AcceptedCrl::retired)
+                .toList());
+    }
+
     /** The revocations of both. */
     CrlHistory plus(CrlHistory other) {
         Map<Scope, AcceptedCrl> both = new LinkedHashMap<>();

@@ -15,9 +15,10 @@ import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.transport.tls.ClientTrust.Serial;
 import org.rmqtt.transport.tls.CrlHistory.Update;
 
-/** The revocations that one listener knows. They outlast its reconfigurations, and those from a URL also a restart. Thread-safe. */
+/** The revocations that one listener knows. They outlast its reconfigurations and a restart. Thread-safe. */
 public final class Revocations {
-    private final @Nullable CrlHistoryFile file;
+    private final Store appendedStore;
+    private final Store configuredStore;
 
     /** From the file of {@code client_ca_certs}. */
     private volatile CrlHistory appended = CrlHistory.EMPTY;
@@ -25,19 +26,49 @@ public final class Revocations {
     /** From {@code client_crl}. */
     private volatile CrlHistory configured = CrlHistory.EMPTY;
 
-    /** The content of the file; null until it has been read. Guarded by this. */
-    private @Nullable CrlHistory persisted;
-
     /** The revoked certificates after a refresh, and what was wrong with it. */
     record Result(Set<Serial> revoked, List<String> problems) {}
 
+    /** The file of one history. Guarded by the enclosing instance. */
+    private static final class Store {
+        private final @Nullable CrlHistoryFile file;
+
+        /** The content of the file; null until it has been read. */
+        private @Nullable CrlHistory persisted;
+
+        Store(@Nullable Path dataDirectory, String name) {
+            file = dataDirectory == null
+                    ? null
+                    : new CrlHistoryFile(dataDirectory.resolve("crl").resolve(name));
+        }
+
+        /** The content the first time, and then nothing. */
+        CrlHistory restore() {
+            if (file == null || persisted != null) {
+                return CrlHistory.EMPTY;
+            }
+            CrlHistory stored = file.read();
+            persisted = stored;
+            return stored;
+        }
+
+        void persist(CrlHistory history, List<String> problems) {
+            if (file != null && !history.equals(persisted)) {
+                try {
+                    file.write(history);
+                    persisted = history;
+                } catch (RuntimeException e) {
+                    problems.add(String.valueOf(e.getMessage()));
+                }
+            }
+        }
+    }
+
     /** Without a data directory, nothing is persisted. */
     public Revocations(String listener, @Nullable Path dataDirectory) {
-        file = dataDirectory == null
-                ? null
-                : new CrlHistoryFile(dataDirectory
-                        .resolve("crl")
-                        .resolve(URLEncoder.encode(listener, StandardCharsets.UTF_8) + ".bin"));
+        String name = URLEncoder.encode(listener, StandardCharsets.UTF_8);
+        appendedStore = new Store(dataDirectory, name + ".appended");
+        configuredStore = new Store(dataDirectory, name + ".bin");
     }
 
     /**
@@ -62,9 +93,7 @@ public final class Revocations {
         }
         RevocationSource source = settings.revocations();
         if (source != null) {
-            if (source.file() == null) {
-                restore();
-            }
+            restore(source, authorities);
             boolean isRequired = isOpening && !configured.knows(source.toString());
             try {
                 Update update = new Update(source.toString(), source.read(), authorities, source.file() == null);
@@ -82,15 +111,15 @@ public final class Revocations {
 
     private synchronized void refreshAppended(Path path, List<X509Certificate> authorities, List<String> problems) {
         List<X509CRL> lists = KeyMaterial.revocationLists(path);
+        appended = appended.plus(appendedStore.restore().signedBy(authorities));
         appended = appended.with(new Update(path.toString(), lists, authorities, false), Instant.now(), problems::add);
+        appendedStore.persist(appended, problems);
     }
 
-    private synchronized void restore() {
-        if (file != null && persisted == null) {
-            CrlHistory stored = file.read();
-            persisted = stored;
-            configured = configured.plus(stored);
-        }
+    /** The stored lists stand in for a server that is down, but not for a file that is missing. */
+    private synchronized void restore(RevocationSource source, List<X509Certificate> authorities) {
+        CrlHistory stored = configuredStore.restore();
+        configured = configured.plus(source.file() == null ? stored : stored.signedBy(authorities));
     }
 
     private synchronized void refreshConfigured(Update update, boolean isRequired, List<String> problems) {
@@ -103,14 +132,7 @@ public final class Revocations {
         }
         CrlHistory next = configured.with(update, Instant.now(), problems::add);
         configured = next;
-        if (file != null && update.requiresSignature() && !next.equals(persisted)) {
-            try {
-                file.write(next);
-                persisted = next;
-            } catch (RuntimeException e) {
-                problems.add(String.valueOf(e.getMessage()));
-            }
-        }
+        configuredStore.persist(next, problems);
     }
 
     /** A message for each list of these settings that is past its next update time. Does not block. */

@@ -215,6 +215,22 @@ class CrlRefreshTest {
         assertThat(admits(honest)).isFalse();
     }
 
+    @ParameterizedTest
+    @EnumSource(Source.class)
+    void anOldCopyOfAListReadmitsNobodyAfterARestart(Source from) throws Exception {
+        source = from;
+        provide(current);
+        restart();
+
+        provide(otherList + authority.crl(1));
+        restart();
+        assertOnlyTheStolenIsRefusedWithAnAlarm();
+
+        provide(otherList + authority.crl(3));
+        restart();
+        assertThat(admits(stolen)).isTrue();
+    }
+
     @Test
     void aListThatCannotBeVerifiedOnlyAddsRevocations() throws Exception {
         source = Source.FILE;
