@@ -23,6 +23,7 @@ final class BanExchange {
     private final Executor thread;
     private final Consumer<List<BanRecord>> taker;
     private final Set<Long> asked = new HashSet<>();
+    private final Set<Long> heard = new HashSet<>();
 
     /** Begins to answer; any thread. */
     BanExchange(PeerNetwork network, BanTable table, Executor thread, Consumer<List<BanRecord>> taker) {
@@ -65,6 +66,11 @@ final class BanExchange {
                 .completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 
+    /** Whether there are other nodes, and each has answered a comparison. */
+    boolean hasHeardFromAll() {
+        return !heard.isEmpty() && heard.containsAll(network.peers());
+    }
+
     /** Fetches what other nodes have and this one has not. */
     void compare() {
         ByteBuffer question = ByteBuffer.allocate(BanTable.BUCKETS * Long.BYTES);
@@ -76,6 +82,7 @@ final class BanExchange {
                                 (lines, away) -> {
                                     asked.remove(node);
                                     if (away == null) {
+                                        heard.add(node);
                                         take(lines);
                                     }
                                 },

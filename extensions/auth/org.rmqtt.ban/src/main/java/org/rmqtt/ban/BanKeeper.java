@@ -32,6 +32,8 @@ import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.access.Ban;
 import org.rmqtt.api.access.Bans;
 import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -56,6 +58,8 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
     private static final String NAME = "rmqtt-ban";
     private static final Logger LOG = LoggerFactory.getLogger(BanKeeper.class);
     private static final long UPKEEP_SECONDS = 2;
+    private static final long CATCH_UP_MILLIS = 100;
+    private static final int CATCH_UP_ROUNDS = 100;
     private static final int MAX_PROPOSED = 1024;
 
     /** The rest is left to operators. */
@@ -76,6 +80,11 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
     private volatile boolean isRead;
     private ServiceRegistration<BrokerListener> listening;
 
+    private final ServiceRegistration<ConfigScope> lifts;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    volatile ClusterConfig config;
+
     // confined to the thread
     private IOException unwritten;
     private boolean isDisconnecting;
@@ -89,6 +98,10 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
         file = new BanFile(Path.of(context.getProperty("rmqtt.data.dir"), "bans"));
         services = new SecurityServices(context, NAME, this);
         modified(properties);
+        lifts = context.registerService(
+                ConfigScope.class,
+                new LiftScope(records -> CompletableFuture.runAsync(() -> takeFromPeer(records), thread)),
+                null);
         thread.execute(this::disconnect);
         thread.scheduleWithFixedDelay(this::upkeep, UPKEEP_SECONDS, UPKEEP_SECONDS, TimeUnit.SECONDS);
     }
@@ -119,6 +132,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
 
     @Deactivate
     void deactivate() throws InterruptedException {
+        lifts.unregister();
         stopListening();
         services.close();
         thread.shutdown();
@@ -132,8 +146,17 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void setNetwork(PeerNetwork network) {
-        exchange = new BanExchange(network, table, thread, this::takeFromPeer);
-        thread.execute(this::upkeep);
+        BanExchange fresh = new BanExchange(network, table, thread, this::takeFromPeer);
+        exchange = fresh;
+        thread.execute(() -> catchUp(fresh, CATCH_UP_ROUNDS));
+    }
+
+    /** A node that was offline asks for the bans as soon as its connections are up, which is before it can join its cluster. */
+    private void catchUp(BanExchange others, int rounds) {
+        if (others == exchange && rounds > 0 && !others.hasHeardFromAll()) {
+            thread.schedule(() -> catchUp(others, rounds - 1), CATCH_UP_MILLIS, TimeUnit.MILLISECONDS);
+            others.compare();
+        }
     }
 
     void unsetNetwork(PeerNetwork network) {
@@ -190,10 +213,29 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
         if (!isRead) {
             throw new IllegalStateException(services.trouble());
         }
-        BanRecord record = table.next(ban, System.currentTimeMillis());
+        long nowMillis = System.currentTimeMillis();
+        BanRecord record = table.next(ban, nowMillis);
+        ClusterConfig cluster = config;
+        if (cluster != null && table.shortens(ban, nowMillis) && LiftScope.requiresLog(cluster, record)) {
+            return LiftScope.commit(cluster, record)
+                    .toCompletableFuture()
+                    .thenComposeAsync(version -> committed(record), thread);
+        }
         if (!put(record, BanTable.MAX_BYTES)) {
             throw new IllegalStateException("the ban table is full");
         }
+        return publish(record);
+    }
+
+    private CompletableFuture<Void> committed(BanRecord record) {
+        takeFromPeer(List.of(record));
+        if (table.shortens(record.ban(), System.currentTimeMillis())) {
+            throw new IllegalStateException("the ban was renewed at the same time, and stays in effect");
+        }
+        return publish(record);
+    }
+
+    private CompletableFuture<Void> publish(BanRecord record) {
         CompletableFuture<Void> told = announce(List.of(record));
         if (unwritten != null) {
             throw new IllegalStateException("the change is in effect but not yet persisted on this node: " + unwritten);
@@ -235,7 +277,10 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
     private void takeFromPeer(List<BanRecord> records) {
         boolean changed = false;
         for (BanRecord record : records) {
-            changed |= isRead && table.isNews(record, System.currentTimeMillis()) && put(record, BanTable.MAX_BYTES);
+            changed |= isRead
+                    && table.merge(record, System.currentTimeMillis())
+                            .map(merged -> put(merged, BanTable.MAX_BYTES))
+                            .orElse(false);
         }
         if (changed) {
             disconnect();
@@ -263,9 +308,11 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
         if (records.stream().map(BanRecord::ban).anyMatch(BanTable::disconnects)) {
             disconnect();
         }
-        write();
+        // before the write, which may hang
         BanExchange others = exchange;
-        return others == null ? CompletableFuture.completedFuture(null) : others.tell(records);
+        CompletableFuture<Void> told = others == null ? CompletableFuture.completedFuture(null) : others.tell(records);
+        write();
+        return told;
     }
 
     /** One pass over all connections at a time, however many bans come. */

@@ -12,7 +12,7 @@ import org.rmqtt.api.access.Ban;
  * The last word on one value. A ban that was lifted or shortened is remembered, or a node that has missed that would bring it back.
  *
  * @param ban one that has ended if it was lifted
- * @param stamp the later one wins; a time, but always above the one that it replaces
+ * @param stamp orders the records of a value: a time for a ban, and always above the one that it replaces
  * @param keepMillis until when it is remembered
  */
 record BanRecord(Ban ban, long stamp, long keepMillis) {

@@ -97,16 +97,46 @@ final class BanTable {
     /** The record that puts a ban in the place of what there is. */
     BanRecord next(Ban ban, long nowMillis) {
         BanRecord before = records.getOrDefault(Key.of(ban), new BanRecord(ban, 0, 0));
-        return new BanRecord(
-                ban,
-                Math.max(nowMillis, before.stamp() + 1),
-                Math.max(ban.untilMillis(), Math.min(before.keepMillis(), nowMillis + REMEMBER_MILLIS)));
+        long keepMillis = Math.min(before.keepMillis(), Math.max(nowMillis, before.stamp()) + REMEMBER_MILLIS);
+        boolean replacesLonger = before.keepMillis() > Math.min(before.ban().untilMillis(), ban.untilMillis());
+        if (replacesLonger && ban.untilMillis() != Ban.FOR_EVER) {
+            keepMillis = Math.max(keepMillis, ban.untilMillis() + 1);
+        }
+        // what grants access follows only the record that this node has seen, and loses against any concurrent ban
+        long stamp = shortens(ban, nowMillis) ? before.stamp() + 1 : Math.max(nowMillis, before.stamp() + 2);
+        return new BanRecord(ban, stamp, Math.max(ban.untilMillis(), keepMillis));
     }
 
-    /** Whether a record says more than what there is. */
-    boolean isNews(BanRecord record, long nowMillis) {
+    /** Whether a ban would end the active one of its value earlier, which grants access. */
+    boolean shortens(Ban ban, long nowMillis) {
+        return find(ban, nowMillis)
+                .filter(active -> active.untilMillis() > ban.untilMillis())
+                .isPresent();
+    }
+
+    /**
+     * The record to put for one from another node; empty if nothing changes. The later record wins, unless it would shorten a ban that
+     * its author did not know. That ban then gets a later stamp, so that nodes of earlier releases adopt it too.
+     */
+    Optional<BanRecord> merge(BanRecord record, long nowMillis) {
         BanRecord before = records.get(Key.of(record.ban()));
-        return before == null ? record.keepMillis() > nowMillis : record.isAfter(before);
+        if (before == null) {
+            return Optional.of(record).filter(unknown -> unknown.keepMillis() > nowMillis);
+        }
+        BanRecord later = record.isAfter(before) ? record : before;
+        BanRecord earlier = record.isAfter(before) ? before : record;
+        boolean isShortened =
+                earlier.ban().untilMillis() > Math.max(nowMillis, later.ban().untilMillis());
+        BanRecord winner = isShortened && !hasReplaced(later, earlier)
+                ? new BanRecord(earlier.ban(), later.stamp() + 1, earlier.keepMillis())
+                : later;
+        return Optional.of(winner).filter(merged -> !merged.equals(before));
+    }
+
+    /** A record that has replaced a longer ban is remembered beyond its own end, for as long as that ban could return. */
+    private static boolean hasReplaced(BanRecord later, BanRecord earlier) {
+        return later.keepMillis() > later.ban().untilMillis()
+                && later.keepMillis() >= Math.min(earlier.ban().untilMillis(), earlier.stamp() + REMEMBER_MILLIS);
     }
 
     /** Takes a record, unless it is of another value and the table would have more than so many bytes. */

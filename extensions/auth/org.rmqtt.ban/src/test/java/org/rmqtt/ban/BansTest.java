@@ -53,8 +53,7 @@ class BansTest {
 
     private static void pull(BanTable to, BanTable from, long now) {
         from.differing(to.digests()).stream()
-                .filter(each -> to.isNews(each, now))
-                .forEach(each -> to.put(each, BanTable.MAX_BYTES));
+                .forEach(each -> to.merge(each, now).ifPresent(merged -> to.put(merged, BanTable.MAX_BYTES)));
     }
 
     @Test
@@ -76,7 +75,10 @@ class BansTest {
             }
         }
         nodes.forEach(node -> node.sweep(5000));
-        nodes.forEach(to -> nodes.forEach(from -> pull(to, from, 5000)));
+        // a ban that wins against a later record has a new stamp, which takes a second round to spread
+        for (int round = 0; round < 2; round++) {
+            nodes.forEach(to -> nodes.forEach(from -> pull(to, from, 5000)));
+        }
         assertThat(nodes).allSatisfy(node -> {
             assertThat(node.all())
                     .isNotEmpty()

@@ -246,6 +246,35 @@ class SharedConfigIT {
         }
     }
 
+    /** Runs after the others, because it restarts two nodes. */
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void withoutAQuorumAccessIsRevokedButNotGranted() throws Exception {
+        change(api(1), "PUT", "/users", "{'username': 'pump', 'password': 'pw'}");
+        nodes.kill(2);
+        nodes.kill(3);
+
+        BansIT.ban(api(1), "clientid", "thief", "forever");
+        assertThat(api(1).call("DELETE", "/users?username=pump", null).text()).contains("\"pending\":true");
+        assertThat(api(1).call("DELETE", "/bans?kind=clientid&value=thief", null)
+                        .text())
+                .contains("quorum");
+        assertThat(api(1).get("/users").text()).doesNotContain("pump");
+        assertThat(api(1).get("/bans").text()).contains("thief");
+        assertThat(api(1).get("/cluster/update").text()).contains("users/pump is not committed");
+
+        nodes.launch(2);
+        nodes.launch(3);
+        for (int node : List.of(2, 3)) {
+            nodes.awaitUp(node);
+            api(node)
+                    .await(
+                            "/users",
+                            answer -> answer.status() == 200 && !answer.text().contains("pump"));
+        }
+        api(1).await("/alarms", answer -> !alarms(answer).contains("users/pump"));
+    }
+
     @Test
     void bansReachANodeThatWasDown() throws Exception {
 
@@ -266,6 +295,7 @@ class SharedConfigIT {
                         .call("DELETE", "/bans?kind=username&value=eve", null)
                         .status())
                 .isEqualTo(200);
+        assertThat(api(2).get("/config/history").text()).contains("bans/username eve");
         BansIT.ban(api, "clientid", "later", "1h");
         nodes.launch(3);
         nodes.awaitUp(3);
