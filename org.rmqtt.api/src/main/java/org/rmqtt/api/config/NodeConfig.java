@@ -34,6 +34,26 @@ public interface NodeConfig {
     }
 
     /**
+     * What to do about one of the {@link #newSettings}.
+     *
+     * @param values the only values to remove, in TOML syntax; empty if the whole key is meant
+     * @param isInherited whether it comes from {@code listener.defaults}, so that the listener has to set it itself
+     */
+    record RollbackStep(Setting setting, List<String> values, boolean isInherited) {}
+
+    /** The {@link #newSettings} with their remedies. */
+    default List<RollbackStep> rollbackSteps() {
+        return newSettings().stream()
+                .map(setting -> new RollbackStep(setting, List.of(), false))
+                .toList();
+    }
+
+    /** The access that a rollback of this node would give back, as sentences with their remedies. Blocks. */
+    default List<String> rollbackRisks() {
+        return List.of();
+    }
+
+    /**
      * Persists and applies changes of a plug-in's keys, either all or none. A null value removes its key. Blocks.
      *
      * @throws IllegalArgumentException if the configuration would be invalid; the message says why

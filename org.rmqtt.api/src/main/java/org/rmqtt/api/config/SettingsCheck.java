@@ -64,4 +64,15 @@ public interface SettingsCheck {
     default Optional<Duration> loginCpuTime(Table settings, Function<String, Path> files, Path dataDir) {
         return Optional.empty();
     }
+
+    /**
+     * Finds the access that an earlier release would give back, because it ignores some of the plug-in's data. {@code rmqttd check
+     * --rollback} and the status of an update call this for a plug-in that is configured to start.
+     *
+     * @param dataDir the node's data directory, which may not exist
+     * @return one sentence for each risk, with its remedy
+     */
+    default List<String> checkRollback(Table settings, Path dataDir) {
+        return List.of();
+    }
 }

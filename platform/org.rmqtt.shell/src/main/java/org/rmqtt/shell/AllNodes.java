@@ -151,13 +151,16 @@ public final class AllNodes {
 
     private TextTable newKeys() {
         TextTable table = new TextTable("what", "value", "node");
-        for (NodeConfig.Setting setting : config.newSettings()) {
+        for (NodeConfig.RollbackStep step : config.rollbackSteps()) {
+            NodeConfig.Setting setting = step.setting();
             String place = (setting.value().source() + " " + setting.value().location()).strip();
+            String values = step.values().isEmpty() ? "" : "only " + String.join(", ", step.values()) + " from ";
             table.row(
-                    "remove before a rollback",
-                    (setting.plugin() + " " + setting.key()).strip() + " (" + place + ")",
+                    step.isInherited() ? "copy from listener.defaults before a rollback" : "remove before a rollback",
+                    values + (setting.plugin() + " " + setting.key()).strip() + " (" + place + ")",
                     runtime.nodeId());
         }
+        config.rollbackRisks().forEach(risk -> table.row("a rollback grants access", risk, runtime.nodeId()));
         return table;
     }
 

@@ -37,6 +37,7 @@ import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.load.Value;
 import org.rmqtt.config.sync.ConfigFiles;
 import org.rmqtt.config.sync.NewKeys;
+import org.rmqtt.config.sync.RollbackRisks;
 import org.rmqtt.config.sync.UsabilityCheck;
 import org.rmqtt.support.toml.TomlFile;
 import org.rmqtt.support.toml.TomlLiteral;
@@ -91,7 +92,7 @@ public final class ConfigCheck {
             check.problems.add(new Problem(Problem.Severity.ERROR, e.getMessage()));
         }
         if (check.loaded != null && List.of(arguments).contains(ROLLBACK)) {
-            check.warnOfNewKeys(Path.of(arguments[1]));
+            check.checkRollback(Path.of(arguments[1]));
         }
         int exitCode = check.sumUp();
         // with an error, values are missing from what was loaded
@@ -103,18 +104,15 @@ public final class ConfigCheck {
         return exitCode;
     }
 
-    private void warnOfNewKeys(Path dataDir) {
+    private void checkRollback(Path dataDir) {
         for (NewKeys.Found found : NewKeys.in(loaded, catalog, dataDir)) {
-            NodeConfig.Setting setting = found.setting();
-            NodeConfig.Value value = setting.value();
+            NodeConfig.Value value = found.setting().value();
             problems.add(new Problem(
                     Problem.Severity.WARNING,
-                    (value.location().isEmpty() ? value.source() : value.location())
-                            + ": " + found.release()
-                            + (found.isValue() ? " does not accept this value of " : " does not have ")
-                            + (setting.plugin() + " " + setting.key()).strip()
-                            + (found.isValue() ? "; change" : "; remove") + " it before a rollback"));
+                    (value.location().isEmpty() ? value.source() : value.location()) + ": " + found.advice()));
         }
+        RollbackRisks.of(loaded, catalog, dataDir)
+                .forEach(risk -> problems.add(new Problem(Problem.Severity.WARNING, risk)));
     }
 
     private static ChecklistItem zones(String[] arguments) {

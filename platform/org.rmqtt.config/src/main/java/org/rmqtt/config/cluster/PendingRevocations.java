@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,6 +30,7 @@ import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
+import org.rmqtt.config.sync.RollbackRisks;
 import org.rmqtt.support.toml.StateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * The revocations that are in effect on this node, and not yet in the log. Each node that has one tries to commit it, so it outlives the
  * node on which it was requested. Confined to one thread, except for {@link #conditions}.
  */
-public final class PendingRevocations {
+final class PendingRevocations {
     static final String SUBJECT = "rmqtt-config.revoke";
     static final String NOT_JOINED =
             "this node has not joined its Raft cluster; the change needs a quorum, so send it to a member or try again later";
@@ -73,19 +73,10 @@ public final class PendingRevocations {
     private volatile boolean isOverdue;
 
     PendingRevocations(Path dataDirectory, SettingsLog log, Supplier<List<ConfigScope>> scopes, Executor thread) {
-        file = fileIn(dataDirectory);
+        file = RollbackRisks.pendingRevocations(dataDirectory);
         this.log = log;
         this.scopes = scopes;
         this.thread = thread;
-    }
-
-    private static StateFile fileIn(Path dataDirectory) {
-        return new StateFile(dataDirectory.resolve("config").resolve("pending-revocations"));
-    }
-
-    /** The keys whose revocations a data directory holds. */
-    public static Set<String> persistedIn(Path dataDirectory) throws IOException {
-        return fileIn(dataDirectory).read().keySet();
     }
 
     /** Applies a removal here and on each reachable node, and tries to commit it. */

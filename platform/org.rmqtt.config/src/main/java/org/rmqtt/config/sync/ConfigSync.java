@@ -401,9 +401,19 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     @Override
     public List<Setting> newSettings() {
+        return rollbackSteps().stream().map(RollbackStep::setting).toList();
+    }
+
+    @Override
+    public List<RollbackStep> rollbackSteps() {
         return NewKeys.in(store.loaded(), catalog, data).stream()
-                .map(NewKeys.Found::setting)
+                .map(NewKeys.Found::step)
                 .toList();
+    }
+
+    @Override
+    public List<String> rollbackRisks() {
+        return RollbackRisks.of(store.loaded(), catalog, data);
     }
 
     @Override

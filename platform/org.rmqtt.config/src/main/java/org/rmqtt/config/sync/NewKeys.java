@@ -11,27 +11,46 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.NodeConfig;
+import org.rmqtt.api.config.NodeConfig.RollbackStep;
 import org.rmqtt.api.config.NodeConfig.Setting;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.TablePath;
 import org.rmqtt.config.load.Value;
 import org.rmqtt.config.sync.SettingsView.Entry;
+import org.rmqtt.support.toml.Canonical;
+import org.rmqtt.support.toml.TomlLiteral;
 
 /** Finds the settings that an earlier release does not accept. The resources {@code new-keys.txt} and {@code level-7-keys.txt} list them. */
 public final class NewKeys {
     /**
-     * A setting to remove before a rollback.
+     * A setting to change before a rollback.
      *
-     * @param setting with the value in question, which another source may override
-     * @param isValue whether the release has the key, and lacks only this value
+     * @param step its setting has the value in question, which another source may override
      * @param release the newest release that lacks it, in words
      */
-    public record Found(Setting setting, boolean isValue, String release) {}
+    public record Found(RollbackStep step, String release) {
+        /** The setting of the step. */
+        public Setting setting() {
+            return step.setting();
+        }
+
+        /** What is wrong, and what to do. */
+        public String advice() {
+            String key = (setting().plugin() + " " + setting().key()).strip();
+            if (step.isInherited()) {
+                return release + " ignores listener.defaults, even its restrictions; set " + key
+                        + " itself before a rollback";
+            }
+            return step.values().isEmpty()
+                    ? release + " does not have " + key + "; remove it before a rollback"
+                    : release + " does not accept " + String.join(", ", step.values()) + " in " + key
+                            + "; remove only that from the list before a rollback";
+        }
+    }
 
     private NewKeys() {}
 
@@ -44,13 +63,15 @@ public final class NewKeys {
         List<Found> all = new ArrayList<>();
         for (Entry entry : SettingsView.entries(loaded, catalog)) {
             Setting setting = entry.setting();
-            Optional<Found> found = find(entry, sincePrevious, "the previous release");
-            if (found.isEmpty() && mayBeLevel6) {
-                found = isSet(setting.value()) && isInherited(entry, loaded)
-                        ? Optional.of(new Found(setting, false, level6 + ", which ignores listener.defaults,"))
-                        : find(entry, sinceLevel6, level6);
+            List<Found> found = find(entry, sincePrevious, "the previous release");
+            all.addAll(found);
+            if (mayBeLevel6
+                    && found.stream().noneMatch(each -> each.step.values().isEmpty())) {
+                all.addAll(
+                        isSet(setting.value()) && isInherited(entry, loaded)
+                                ? List.of(new Found(new RollbackStep(setting, List.of(), true), level6))
+                                : find(entry, sinceLevel6, level6));
             }
-            found.ifPresent(all::add);
         }
         return all;
     }
@@ -65,21 +86,35 @@ public final class NewKeys {
     }
 
     /** An overridden value counts too, because the loader validates it. */
-    private static Optional<Found> find(Entry entry, List<String> lines, String release) {
+    private static List<Found> find(Entry entry, List<String> lines, String release) {
         Setting setting = entry.setting();
         String name = file(setting) + " " + declaredName(entry);
-        return lines.stream()
+        List<String[]> rules = lines.stream()
                 .map(line -> line.split(" = ", 2))
                 .filter(rule -> rule[0].equals(name))
-                .flatMap(rule -> Stream.concat(Stream.of(setting.value()), setting.overrides().stream())
-                        .filter(NewKeys::isSet)
-                        .filter(value -> rule.length == 1
-                                || Pattern.compile(rule[1])
-                                        .matcher(value.text())
-                                        .find())
-                        .map(value -> new Setting(setting.plugin(), setting.key(), value, List.of()))
-                        .map(source -> new Found(source, rule.length > 1, release)))
-                .findFirst();
+                .toList();
+        boolean isNewKey = rules.stream().anyMatch(rule -> rule.length == 1);
+        List<Found> found = new ArrayList<>();
+        for (NodeConfig.Value value : Stream.concat(Stream.of(setting.value()), setting.overrides().stream())
+                .filter(each -> !rules.isEmpty() && isSet(each))
+                .toList()) {
+            List<String> values = isNewKey ? List.of() : newValues(value, rules);
+            if (isNewKey || !values.isEmpty()) {
+                Setting source = new Setting(setting.plugin(), setting.key(), value, List.of());
+                found.add(new Found(new RollbackStep(source, values, false), release));
+            }
+        }
+        return found;
+    }
+
+    /** The items of a list, or the single value, that match the expression of a rule. */
+    private static List<String> newValues(NodeConfig.Value value, List<String[]> rules) {
+        Stream<String> items = value.text().startsWith("[")
+                ? ((List<?>) Canonical.parse(value.text())).stream().map(TomlLiteral::of)
+                : Stream.of(value.text());
+        return items.filter(item -> rules.stream()
+                        .anyMatch(rule -> Pattern.compile(rule[1]).matcher(item).find()))
+                .toList();
     }
 
     private static boolean isSet(NodeConfig.Value value) {

@@ -16,6 +16,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.SettingsLog;
+import org.rmqtt.config.sync.RollbackRisks;
 import org.rmqtt.support.toml.StateFile;
 import org.rmqtt.test.support.format.FormatSample;
 import org.rmqtt.test.support.format.RecordedNetwork;
@@ -62,7 +63,7 @@ class ClusterConfigFormatTest {
 
     @FormatSample(
             file = "cluster-configuration/revocations.txt",
-            writers = {PendingRevocations.class, Revocation.class})
+            writers = {PendingRevocations.class, Revocation.class, RollbackRisks.class})
     void revocations(Sample sample, @TempDir Path data) throws IOException {
         Revocation revocation = new Revocation("users/a \"b\"", -7, 3, "author", "hash");
         RevocationNode node = new RevocationNode(data, new RevocationNode.Cluster());

@@ -52,7 +52,7 @@ class PendingRevocationsTest {
     }
 
     @Test
-    void anotherNodeCommitsItAfterARestartIfTheFirstIsLost() throws IOException {
+    void anotherNodeCommitsItAfterARestartIfTheFirstIsLost() {
         setQuorum(false);
         assertThat(first.revoke("pump", List.of(second)).version()).isZero();
         assertThat(List.of(first.users, second.users)).containsOnly(Map.of());
@@ -66,7 +66,7 @@ class PendingRevocationsTest {
         settle(List.of(second, third));
         assertThat(third.users).isEmpty();
         assertThat(second.revocations.conditions()).isEmpty();
-        assertThat(PendingRevocations.persistedIn(directory.resolve("2"))).isEmpty();
+        assertThat(directory.resolve("2/config/pending-revocations")).doesNotExist();
     }
 
     @Test

@@ -1,10 +1,14 @@
 package org.rmqtt.itest.arch;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,10 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.sync.NewKeys;
+import org.rmqtt.config.sync.RollbackRisks;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.support.toml.TomlFile;
 
@@ -30,6 +36,14 @@ class NewKeysIT {
     private List<NewKeys.Found> find(int level, String file, String toml, Map<String, String> environment)
             throws IOException {
         Files.writeString(data.resolve("level"), "level=" + level + "\n");
+        return NewKeys.in(load(file, toml, environment), PLUGINS, data);
+    }
+
+    private List<String> risks(String token) {
+        return RollbackRisks.of(load("rmqtt-http-api", "http_bearer_token = '" + token + "'", Map.of()), PLUGINS, data);
+    }
+
+    private static Loaded load(String file, String toml, Map<String, String> environment) {
         boolean isMain = file.equals("rmqtt");
         String main = "listener.tcp.a.addr = '127.0.0.1:1'\n"
                 + (isMain ? toml : "plugins.default_startups = ['" + file + "']");
@@ -39,7 +53,7 @@ class NewKeysIT {
                 environment,
                 Map.of(),
                 Overrides.NONE);
-        return NewKeys.in(Loader.load(sources, PLUGINS), PLUGINS, data);
+        return Loader.load(sources, PLUGINS);
     }
 
     @ParameterizedTest
@@ -59,6 +73,61 @@ class NewKeysIT {
             throws IOException {
         assertThat(find(6, file, toml, Map.of())).hasSize(atLevel6);
         assertThat(find(7, file, toml, Map.of())).hasSize(atLevel7);
+    }
+
+    @Test
+    void theAdviceNamesOnlyTheNewValuesOfAList() throws IOException {
+        String plugins = "plugins.default_startups = ['rmqtt-auth-file', 'rmqtt-link', 'rmqtt-delayed']";
+
+        assertThat(find(6, "rmqtt", plugins, Map.of()))
+                .map(found -> found.step().values())
+                .containsExactly(List.of("\"rmqtt-link\""), List.of("\"rmqtt-delayed\""));
+        assertThat(find(6, "rmqtt-web-hook", "urls = ['file:///a.log', 'file://b.log']", Map.of()))
+                .map(NewKeys.Found::advice)
+                .singleElement()
+                .asString()
+                .contains("file://b.log")
+                .doesNotContain("a.log");
+    }
+
+    @Test
+    void anInheritedRestrictionIsCopiedAndNotRemoved() throws IOException {
+        assertThat(find(6, "rmqtt", "listener.defaults.allow_anonymous = false", Map.of()))
+                .map(NewKeys.Found::advice)
+                .singleElement()
+                .asString()
+                .contains("set listener.tcp.a.allow_anonymous")
+                .doesNotContain("remove");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hash, '', , 1",
+        "'', '', , 0",
+        "hash, configured, , 0",
+        "hash, '', set-through-the-api, 0",
+        "hash, configured, '', 1"
+    })
+    void accountsWithoutATokenAreARisk(String hash, String configured, String replacement, int risks) throws Exception {
+        Files.writeString(data.resolve("http-api-accounts"), "[{\"name\":\"ada\",\"hash\":\"" + hash + "\"}]");
+        if (replacement != null) {
+            Files.writeString(
+                    data.resolve("http-api-tokens"),
+                    "{\"main\":\"" + sha256(replacement) + "\",\"replaced\":\"" + sha256(configured) + "\"}");
+        }
+
+        assertThat(risks(configured)).hasSize(risks).allMatch(risk -> risk.contains("set http_bearer_token"));
+    }
+
+    private static String sha256(String secret) throws NoSuchAlgorithmException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8)));
+    }
+
+    @Test
+    void anUncommittedRemovalIsARisk() throws IOException {
+        RollbackRisks.pendingRevocations(data).write(Map.of("users/pump", ""));
+
+        assertThat(risks("")).singleElement().asString().contains("users/pump", "quorum");
     }
 
     @Test

@@ -59,6 +59,7 @@ public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeCo
         // earlier releases answer an unknown query with a readable error only if it names a plug-in
         return queries.gather(query, Json.of("plugin", ApiSettings.PLUGIN)).thenApply(nodes -> {
             json.add("new_keys", Json.array(nodes.rows("items").toList()));
+            json.add("warnings", Json.array(nodes.rows("warnings").toList()));
             // a node that is rolled back already does not know the query
             json.add(
                     "errors",
@@ -70,13 +71,25 @@ public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeCo
     }
 
     private JsonObject newKeys() {
-        return Json.of("items", config.newSettings().stream().map(this::row).toList());
+        return Json.of(
+                "items",
+                config.rollbackSteps().stream().map(this::row).toList(),
+                "warnings",
+                config.rollbackRisks().stream()
+                        .map(risk -> Json.of("node_id", queries.self(), "text", risk))
+                        .toList());
     }
 
-    private JsonObject row(NodeConfig.Setting setting) {
+    private JsonObject row(NodeConfig.RollbackStep step) {
+        NodeConfig.Setting setting = step.setting();
         JsonObject row = Json.of("node_id", queries.self(), "plugin", setting.plugin(), "key", setting.key());
         row.addProperty("source", setting.value().source());
         row.addProperty("location", setting.value().location());
+        if (step.isInherited()) {
+            row.addProperty("advice", "set it on the listener itself, and not only in listener.defaults");
+        } else if (!step.values().isEmpty()) {
+            row.addProperty("advice", "remove only " + String.join(", ", step.values()) + " from the list");
+        }
         return row;
     }
 }

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -17,8 +18,9 @@ public record NodeAnswers(Map<Long, Object> answers) {
                 .get(field));
     }
 
+    /** A node of an earlier release may lack the field. */
     public Stream<JsonObject> rows(String field) {
-        return each(field).flatMap(Json::rows);
+        return each(field).filter(Objects::nonNull).flatMap(Json::rows);
     }
 
     public long sum(String field) {

@@ -1,0 +1,60 @@
+package org.rmqtt.config.sync;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.Section;
+import org.rmqtt.config.load.Loaded;
+import org.rmqtt.support.toml.StateFile;
+
+/** Finds the access that a rollback to an earlier release would give back. Calls block. */
+public final class RollbackRisks {
+    private RollbackRisks() {}
+
+    /** The file of the revocations that await a quorum, by their keys. Earlier releases ignore it. */
+    public static StateFile pendingRevocations(Path dataDir) {
+        return new StateFile(dataDir.resolve("config").resolve("pending-revocations"));
+    }
+
+    /** One sentence for each risk, with its remedy. */
+    public static List<String> of(Loaded loaded, PluginCatalog catalog, Path dataDir) {
+        List<String> risks = new ArrayList<>();
+        for (String plugin : loaded.started(catalog)) {
+            Section section = catalog.of(plugin);
+            if (section != null) {
+                risks.addAll(ofPlugin(plugin, section, loaded, dataDir));
+            }
+        }
+        try {
+            Set<String> keys = pendingRevocations(dataDir).read().keySet();
+            if (!keys.isEmpty()) {
+                risks.add("the removal of " + keys.iterator().next() + (keys.size() > 1 ? " and other keys" : "")
+                        + " is not committed, and earlier releases forget it; restore the quorum before a rollback");
+            }
+        } catch (IOException e) {
+            risks.add("cannot tell whether removals await a quorum: " + e.getMessage());
+        }
+        return risks;
+    }
+
+    private static List<String> ofPlugin(String plugin, Section section, Loaded loaded, Path dataDir) {
+        List<String> risks = new ArrayList<>();
+        try {
+            Table settings = section.component()
+                    .read(loaded.properties().getOrDefault(section.pid(), Map.of()))
+                    .settings();
+            for (SettingsCheck check : section.component().checks()) {
+                risks.addAll(check.checkRollback(settings, dataDir));
+            }
+        } catch (RuntimeException | LinkageError e) {
+            risks.add("the rollback check of " + plugin + " failed: " + e);
+        }
+        return risks;
+    }
+}
