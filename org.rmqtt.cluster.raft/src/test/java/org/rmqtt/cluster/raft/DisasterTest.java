@@ -108,6 +108,26 @@ class DisasterTest {
     }
 
     @Test
+    void theStorageOfAStoppedNodeIsRestoredIntoAnEmptyCluster() throws IOException {
+        Path copy;
+        try (Cluster cluster = new Cluster(folder, 2).startAll().awaitLogs()) {
+            cluster.get(1).commit("a");
+            cluster.get(1).commit("b");
+            cluster.crash(1);
+            copy = cluster.disk(1).resolve("raft");
+        }
+        try (Cluster empty = new Cluster(folder.resolve("empty"), 2)) {
+            Member first = empty.start(1);
+            assertThat(ask(first, "restore", folder.toString()).get(1)).contains("nor a copy of storage.dir");
+            assertThat(ask(first, "restore", copy.toString())).first().isEqualTo("done");
+            empty.start(2);
+            empty.awaitLogs().get(2).commit("c");
+            empty.awaitEqual(3);
+            assertThat(first.state.texts()).containsExactly("a", "b", "c");
+        }
+    }
+
+    @Test
     void aDamagedClusterOfOneIsRecoveredUpToTheDefect() throws IOException {
         try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
             cluster.get(1).commit("in the snapshot");

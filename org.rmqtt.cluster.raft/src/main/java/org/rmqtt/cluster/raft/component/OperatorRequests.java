@@ -241,7 +241,12 @@ final class OperatorRequests {
         }
         Set<Long> others = new TreeSet<>();
         Identity sole = soleMember(identity);
-        changer.change(sole, false, () -> others.addAll(GroupFolder.seed(storage, sole, backup, machine)));
+        if (Files.isDirectory(backup)) {
+            String address = view.get().settings().raftAddress(sole.cluster(), sole.nodeId());
+            changer.change(sole, false, () -> GroupFolder.seedFromCopy(storage, backup, sole, address));
+        } else {
+            changer.change(sole, false, () -> others.addAll(GroupFolder.seed(storage, sole, backup, machine)));
+        }
         return Optional.of("node " + identity.nodeId() + " is now the only member of cluster " + sole.cluster()
                 + ", restored from " + backup + "; start the other nodes with an empty storage.dir, so that they rejoin"
                 + (others.isEmpty() ? "" : ". They need their previous ids: " + others));

@@ -78,7 +78,20 @@ public final class GroupFolder {
      * @return the last entry that was salvaged
      */
     public static long salvage(Path storage, UUID from, Identity to, String address) throws IOException {
-        Path old = logs(storage).resolve(from.toString());
+        return salvage(storage, logs(storage).resolve(from.toString()), to, address);
+    }
+
+    /** Like {@link #salvage}, from the copy of a stopped node's storage directory. */
+    public static void seedFromCopy(Path storage, Path copy, Identity to, String address) throws IOException {
+        IdentityFile file = new IdentityFile(copy);
+        if (file.clusters().isEmpty()) {
+            throw new IllegalStateException(
+                    copy + " is neither a backup file nor a copy of storage.dir with a Raft log");
+        }
+        salvage(storage, logs(copy).resolve(file.load(to.nodeId()).clusterText()), to, address);
+    }
+
+    private static long salvage(Path storage, Path old, Identity to, String address) throws IOException {
         Path made = format(begin(storage, to));
         TermIndex last = LogCheck.salvage(old, made, SnapshotCheck.salvage(old, made));
         if (last.getIndex() < 0) {
