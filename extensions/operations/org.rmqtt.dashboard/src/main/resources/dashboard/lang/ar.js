@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "لم يُعثر على جلسة للعميل {0}",
   noRetainedMessageFound: "لم يُعثر على رسالة محتفَظ بها للموضوع {0}",
   banNotFound: "لم يُعثر على الحظر",
-  nothingBackUpNode: "لا يوجد ما يُنسخ احتياطيًا: لا تخزّن هذه العقدة على القرص جلسات ولا سجل Raft",
   anotherBackupProgress: "توجد عملية نسخ احتياطي أخرى قيد التنفيذ",
   httpApiCannotStop: "لا يمكن لواجهة HTTP API إيقاف نفسها؛ استخدم وحدة تحكم الويب أو سطر الأوامر",
   traceRequiresClientidIpaddr: "يتطلب التتبع clientid أو ipaddr أو topic",

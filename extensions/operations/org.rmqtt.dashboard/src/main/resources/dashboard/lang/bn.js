@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "ক্লায়েন্ট {0}-এর কোনো সেশন পাওয়া যায়নি",
   noRetainedMessageFound: "টপিক {0}-এর কোনো রিটেইনড মেসেজ পাওয়া যায়নি",
   banNotFound: "ব্যান পাওয়া যায়নি",
-  nothingBackUpNode: "ব্যাকআপ করার কিছু নেই: এই নোড ডিস্কে সেশন বা Raft লগ কোনোটিই সংরক্ষণ করে না",
   anotherBackupProgress: "আরেকটি ব্যাকআপ চলছে",
   httpApiCannotStop: "HTTP API নিজেকে বন্ধ করতে পারে না; ওয়েব কনসোল বা শেল ব্যবহার করুন",
   traceRequiresClientidIpaddr: "ট্রেসের জন্য clientid, ipaddr বা topic প্রয়োজন",

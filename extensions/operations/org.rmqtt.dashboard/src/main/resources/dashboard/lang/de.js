@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "keine Session für Client {0} gefunden",
   noRetainedMessageFound: "keine Retained Message für Topic {0} gefunden",
   banNotFound: "Sperre nicht gefunden",
-  nothingBackUpNode: "nichts zu sichern: Dieser Knoten persistiert weder Sessions noch ein Raft-Log auf dem Datenträger",
   anotherBackupProgress: "ein anderes Backup läuft bereits",
   httpApiCannotStop: "die HTTP-API kann sich nicht selbst stoppen; verwenden Sie die Webkonsole oder die Shell",
   traceRequiresClientidIpaddr: "ein Trace erfordert clientid, ipaddr oder topic",

@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "no session found for client {0}",
   noRetainedMessageFound: "no retained message found for topic {0}",
   banNotFound: "ban not found",
-  nothingBackUpNode: "nothing to back up: this node persists neither sessions nor a Raft log on disk",
   anotherBackupProgress: "another backup is in progress",
   httpApiCannotStop: "the HTTP API cannot stop itself; use the web console or the shell",
   traceRequiresClientidIpaddr: "a trace requires clientid, ipaddr or topic",

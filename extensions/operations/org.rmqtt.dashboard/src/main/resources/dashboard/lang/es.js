@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "no se encontró ninguna sesión del cliente {0}",
   noRetainedMessageFound: "no se encontró ningún mensaje retenido en el tema {0}",
   banNotFound: "bloqueo no encontrado",
-  nothingBackUpNode: "no hay nada que respaldar: este nodo no persiste en disco ni sesiones ni un log de Raft",
   anotherBackupProgress: "hay otra copia de seguridad en curso",
   httpApiCannotStop: "la API HTTP no puede detenerse a sí misma; use la consola web o el shell",
   traceRequiresClientidIpaddr: "una traza requiere clientid, ipaddr o topic",

@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "aucune session trouvée pour le client {0}",
   noRetainedMessageFound: "aucun message retenu trouvé pour le topic {0}",
   banNotFound: "bannissement introuvable",
-  nothingBackUpNode: "rien à sauvegarder : ce nœud ne persiste ni sessions ni journal Raft sur disque",
   anotherBackupProgress: "une autre sauvegarde est en cours",
   httpApiCannotStop: "l'API HTTP ne peut pas s'arrêter elle-même ; utilisez la console web ou le shell",
   traceRequiresClientidIpaddr: "une trace nécessite clientid, ipaddr ou topic",

@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "क्लाइंट {0} का कोई सेशन नहीं मिला",
   noRetainedMessageFound: "टॉपिक {0} का कोई रिटेन्ड संदेश नहीं मिला",
   banNotFound: "बैन नहीं मिला",
-  nothingBackUpNode: "बैकअप के लिए कुछ नहीं है: यह नोड डिस्क पर न सेशन संग्रहीत करता है, न Raft लॉग",
   anotherBackupProgress: "दूसरा बैकअप चल रहा है",
   httpApiCannotStop: "HTTP API खुद को बंद नहीं कर सकता; वेब कंसोल या शेल इस्तेमाल करें",
   traceRequiresClientidIpaddr: "ट्रेस के लिए clientid, ipaddr या topic ज़रूरी है",

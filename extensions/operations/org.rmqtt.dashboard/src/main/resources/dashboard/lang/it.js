@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "nessuna sessione trovata per il client {0}",
   noRetainedMessageFound: "nessun messaggio retained trovato per il topic {0}",
   banNotFound: "blocco non trovato",
-  nothingBackUpNode: "nulla da includere nel backup: questo nodo non salva su disco né sessioni né un log Raft",
   anotherBackupProgress: "è in corso un altro backup",
   httpApiCannotStop: "l'API HTTP non può arrestare sé stessa; usa la console web o la shell",
   traceRequiresClientidIpaddr: "una traccia richiede clientid, ipaddr o topic",

@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "nenhuma sessão encontrada para o cliente {0}",
   noRetainedMessageFound: "nenhuma mensagem retida encontrada para o tópico {0}",
   banNotFound: "banimento não encontrado",
-  nothingBackUpNode: "nada para incluir no backup: este nó não persiste sessões nem um log do Raft em disco",
   anotherBackupProgress: "outro backup está em andamento",
   httpApiCannotStop: "a API HTTP não pode parar a si mesma; use o console web ou o shell",
   traceRequiresClientidIpaddr: "um rastreamento exige clientid, ipaddr ou topic",

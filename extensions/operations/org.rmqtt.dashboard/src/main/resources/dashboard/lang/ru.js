@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "сессия клиента {0} не найдена",
   noRetainedMessageFound: "retained-сообщение топика {0} не найдено",
   banNotFound: "блокировка не найдена",
-  nothingBackUpNode: "нет данных для резервной копии: этот узел не хранит на диске ни сессии, ни журнал Raft",
   anotherBackupProgress: "уже выполняется другое резервное копирование",
   httpApiCannotStop: "HTTP API не может остановить сам себя; используйте веб-консоль или командную оболочку",
   traceRequiresClientidIpaddr: "для трассировки нужен clientid, ipaddr или topic",

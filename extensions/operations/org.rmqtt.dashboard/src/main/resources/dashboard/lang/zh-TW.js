@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "找不到用戶端 {0} 的工作階段",
   noRetainedMessageFound: "找不到主題 {0} 的保留訊息",
   banNotFound: "找不到該封鎖項目",
-  nothingBackUpNode: "沒有可備份的內容：此節點未將工作階段或 Raft 日誌持久化至磁碟",
   anotherBackupProgress: "另一項備份正在進行中",
   httpApiCannotStop: "HTTP API 無法停止自己；請使用 Web 主控台或 shell",
   traceRequiresClientidIpaddr: "追蹤需要 clientid、ipaddr 或 topic",

@@ -691,7 +691,6 @@ export const server = {
   noSessionFoundClient: "未找到客户端 {0} 的会话",
   noRetainedMessageFound: "未找到主题 {0} 的保留消息",
   banNotFound: "未找到该封禁",
-  nothingBackUpNode: "没有可备份的内容：本节点未在磁盘上持久化会话或 Raft 日志",
   anotherBackupProgress: "另一个备份正在进行",
   httpApiCannotStop: "HTTP API 不能停止自身；请使用 Web 控制台或 shell",
   traceRequiresClientidIpaddr: "追踪需要指定 clientid、ipaddr 或 topic",

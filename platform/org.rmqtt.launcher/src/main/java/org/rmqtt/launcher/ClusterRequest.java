@@ -38,6 +38,7 @@ record ClusterRequest(String verb, String argument) implements ToolRequest {
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         if (!isRunning) {
             out.println("rmqttd: the node restores " + argument + " when it starts; its log shows the result");
+            out.println(RestoreReport.ACCESS_NOTICE);
             return 0;
         }
         long start = System.nanoTime();
@@ -48,6 +49,9 @@ record ClusterRequest(String verb, String argument) implements ToolRequest {
             if (lines.size() == 3 && lines.get(0).equals(number)) {
                 boolean done = lines.get(1).equals("done");
                 (done ? out : err).println("rmqttd: " + lines.get(2));
+                if (done && verb.equals("restore")) {
+                    out.println(RestoreReport.ACCESS_NOTICE);
+                }
                 return done ? 0 : 1;
             }
             taken |= !Files.exists(file);

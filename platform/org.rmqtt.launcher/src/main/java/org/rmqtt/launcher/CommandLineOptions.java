@@ -82,6 +82,10 @@ record CommandLineOptions(
         if (parent != null && parent.name().equals("cert")) {
             return SetupRequest.of("cert " + name, result);
         }
+        if (parent != null && parent.name().equals("cluster") && name.matches("backup|restore")) {
+            Path file = result.matchedPositionalValue(0, null);
+            return new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
+        }
         return switch (name) {
             case "rmqttd" -> null;
             case "check" ->
@@ -91,10 +95,10 @@ record CommandLineOptions(
                         result.hasMatchedOption("--production"),
                         result.hasMatchedOption("--rollback"));
             case "zones", "status", "finalize" -> new ShellRequest(name, "");
-            case "backup", "restore" -> {
-                Path file = result.matchedPositionalValue(0, null);
-                yield new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
-            }
+            case "backup" ->
+                new BackupRequest(
+                        read(result, null), result.matchedPositionalValue(0, ""), result.hasMatchedOption("--force"));
+            case "restore" -> RestoreRequest.of(read(result, null), result);
             case "shell" ->
                 ShellRequest.of(
                         List.of(result.matchedPositionalValue(0, new String[0])),
@@ -188,6 +192,7 @@ record CommandLineOptions(
                         .description("Also warns of each key or value that an earlier release does not accept.")
                         .build());
         addStart(check);
+        spec.addSubcommand("backup", BackupRequest.spec());
         spec.addSubcommand("cert", SetupCommands.cert());
         spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());
@@ -195,6 +200,7 @@ record CommandLineOptions(
         spec.addSubcommand("init", SetupCommands.init());
         spec.addSubcommand("new-plugin", NewPluginRequest.spec());
         spec.addSubcommand("passwd", SetupCommands.passwd());
+        spec.addSubcommand("restore", RestoreRequest.spec());
         spec.addSubcommand("shell", shell());
         spec.addSubcommand(
                 "stop", command("stop", "Shuts a running node down gracefully, and waits until it has exited."));

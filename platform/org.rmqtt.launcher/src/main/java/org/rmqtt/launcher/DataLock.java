@@ -4,11 +4,12 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.support.lock.FolderLock;
 
 /** Keeps a data folder for one node. */
 final class DataLock {
-    private static final String FILE = ".lock";
+    private static final String FILE = DataFiles.NODE_LOCK;
 
     /** Held until the end: a file that nobody knows any more is closed. */
     private static FolderLock held;

@@ -45,7 +45,7 @@ public final class Main {
     }
 
     /** The message of these exceptions is only a path. */
-    private static String describe(Exception e) {
+    static String describe(Exception e) {
         if (e instanceof NoSuchFileException) {
             return e.getMessage() + ": no such file or directory";
         } else if (e instanceof AccessDeniedException) {
@@ -59,6 +59,7 @@ public final class Main {
     private static void run(CommandLineOptions options) throws IOException, BundleException, InvalidSyntaxException {
         NodeDirectories directories = NodeDirectories.of(options);
         directories.prepare();
+        directories.record(options);
         // the JDK reads it once, when any bundle creates the first HTTP client
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
         LogSetup.begin();

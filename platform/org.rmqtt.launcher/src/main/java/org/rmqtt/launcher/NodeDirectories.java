@@ -7,6 +7,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.rmqtt.support.backup.DataFiles;
+import org.rmqtt.support.backup.NodeLayout;
 import org.rmqtt.support.file.OwnerOnly;
 import org.rmqtt.support.toml.FileText;
 import org.rmqtt.support.toml.TomlText;
@@ -57,17 +60,32 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
     /** The data directory that a command addresses. In the image and the Debian package, the default is that of the service. */
     static Path dataDirOfNode(CommandLineOptions options) throws IOException {
         Path data = of(options).dataDir();
-        Path home = Path.of(System.getProperty("rmqtt.home", ".")).toAbsolutePath();
-        Path service = home.resolve("../../var/lib/rmqtt/data").normalize();
         boolean isDefault = options.dataDir() == null
                 && options.configFile() == null
                 && options.overrides().isEmpty();
-        return isDefault && home.endsWith("opt/rmqtt") && !Files.exists(data) && !Files.notExists(service)
-                ? service
-                : data;
+        return serviceDataDir()
+                .filter(service -> isDefault && !Files.exists(data) && !Files.notExists(service))
+                .orElse(data);
     }
 
-    private static Path find() {
+    private static Path home() {
+        return Path.of(System.getProperty("rmqtt.home", ".")).toAbsolutePath();
+    }
+
+    /** Empty unless this is the image or the Debian package. */
+    static Optional<Path> serviceDataDir() {
+        return Optional.of(home())
+                .filter(home -> home.endsWith("opt/rmqtt"))
+                .map(home -> home.resolve("../../var/lib/rmqtt/data").normalize());
+    }
+
+    /** The service's {@code --plugins-dir}, if the data directory is the service's. */
+    static Optional<Path> servicePluginsDir(Path dataDir) {
+        return serviceDataDir().filter(dataDir::equals).map(service -> home().resolve("plugins"));
+    }
+
+    /** The configuration file of a start without {@code -f}, or null. */
+    static Path find() {
         String home = System.getProperty("rmqtt.home", ".");
         List<Path> places = List.of(
                 Path.of("rmqtt.toml"),
@@ -158,5 +176,25 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
             throw new IOException("the data directory " + dataDir + " is not writable");
         }
         DataLock.take(dataDir, Server.STOP_MILLIS, System.err);
+        requireComplete(dataDir);
+    }
+
+    static void requireComplete(Path dataDir) throws IOException {
+        if (Files.exists(dataDir.resolve(DataFiles.INCOMPLETE))) {
+            throw new IOException("a restore of the data directory " + dataDir
+                    + " was interrupted; run `rmqttd restore FILE --force` again");
+        }
+    }
+
+    /** Tells backups where the node's files are. A node starts on a full disk too. */
+    void record(CommandLineOptions options) {
+        try {
+            NodeLayout.current(
+                            dataDir, configFile, pluginsDir, options.overrides().get("node.id"))
+                    .record();
+        } catch (IOException e) {
+            System.err.println("rmqttd: failed to record the options of this start, so a backup may lack the"
+                    + " configuration and the plug-in jars: " + Main.describe(e));
+        }
     }
 }

@@ -142,6 +142,8 @@ class CommandCoverageIT {
         run("cluster zones", NODE, 1, "zone");
         run("cluster backup", "state" + NODE, 0, "state");
         run("store backup", "backup" + NODE, 0, "backup");
+        run("backup", "running.zip" + NODE, 0, "Backup of node 1 written to");
+        run("restore", "running.zip --join" + NODE, 1, "a node is running on the data directory");
         run("cluster recover", "--yes-lose-uncommitted" + NODE, 1, "the cluster is available");
         run("stop", NODE, 0, "The node has stopped");
     }
@@ -155,6 +157,12 @@ class CommandCoverageIT {
         run("store compact", "new/sessions", 0, "");
         run("store check", "new/sessions", 0, "records");
         run("cluster restore", "state" + NODE + " --data-dir new", 0, "when it starts");
+        run("backup", "stopped.zip --force --plugins-dir jars" + NODE, 0, "Back up the other nodes");
+        run(
+                "restore",
+                "stopped.zip --new-cluster --force --keep-config --plugins-dir jars" + NODE,
+                0,
+                "Restored node 1");
     }
 
     /** Calls the jar's parser in this JVM, which saves a process for each page. */

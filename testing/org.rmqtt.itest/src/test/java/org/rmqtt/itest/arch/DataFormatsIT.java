@@ -27,6 +27,8 @@ class DataFormatsIT {
             "WholeFile",
             "OperatorRequests",
             "ClusterRequest",
+            "BackupRequest",
+            "RestoreRequest",
             "ConfigFiles",
             "ConfigStore",
             "HttpKeystore",

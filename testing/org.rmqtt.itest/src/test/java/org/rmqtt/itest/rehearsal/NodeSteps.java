@@ -120,20 +120,14 @@ final class NodeSteps {
         stage.fleet().setOnline(false);
         first.api().await("/clients?connected=true", clients -> !clients.text().contains("$tenant"));
         site.nodes.forEach(Site::awaitReplicated);
-        if (site.deployment.isCluster()) {
-            first.exec("rm -f state state.md5; rmqttd cluster backup state");
-        }
         for (Node node : site.nodes) {
-            node.exec(
-                    "rmqttd store backup backup/sessions; for name in config secrets bans http-api-tokens http-api-accounts; do [ ! -e data/$name ] || cp -a data/$name backup; done");
+            node.exec("rmqttd backup - > backup.zip");
         }
         signalAll(site, "KILL");
         for (Node node : site.nodes) {
-            node.exec("rm -r data; mv backup data");
+            String role = node == first ? "--new-cluster" : "--join";
+            node.exec("rm -r data; rmqttd restore - " + (site.deployment.isCluster() ? role : "") + " < backup.zip");
             node.host = site.freeHost();
-        }
-        if (site.deployment.isCluster()) {
-            first.exec("rmqttd cluster restore state");
         }
         for (Node node : site.nodes) {
             site.writeAddressLists(node);

@@ -24,6 +24,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.journal.TimedStore;
+import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.session.storage.disk.DiskFolder;
@@ -54,6 +55,11 @@ public final class MessageStorage implements PluginFigures {
     private PeerNetwork network;
     private ServiceRegistration<?> registration;
     private ServiceRegistration<TimedStore> timing;
+
+    /** Null unless the messages are on disk. */
+    private DiskJournal journal;
+
+    private ServiceRegistration<Backup> backup;
     private boolean isOver;
 
     /** Begins; the store is offered when it has what an earlier process has kept. */
@@ -129,7 +135,7 @@ public final class MessageStorage implements PluginFigures {
     }
 
     private DiskJournal disk(Path directory, long mostWaiting) {
-        DiskJournal journal = new DiskJournal(() -> new DiskFolder(directory), mostWaiting, 0);
+        journal = new DiskJournal(() -> new DiskFolder(directory), mostWaiting, 0);
         timing = context.registerService(TimedStore.class, journal, new Hashtable<>());
         return journal;
     }
@@ -147,6 +153,12 @@ public final class MessageStorage implements PluginFigures {
             cluster.use(network);
             registration = context.registerService(
                     new String[] {MessageStore.class.getName(), Drainable.class.getName()}, cluster, new Hashtable<>());
+            if (journal != null) {
+                backup = context.registerService(
+                        Backup.class,
+                        (Backup) staging -> journal.backUp(() -> new DiskFolder(staging.resolve(FOLDER), 0)),
+                        null);
+            }
         }
     }
 
@@ -177,6 +189,9 @@ public final class MessageStorage implements PluginFigures {
             isOver = true;
             if (registration != null) {
                 registration.unregister();
+            }
+            if (backup != null) {
+                backup.unregister();
             }
         }
         if (timing != null) {

@@ -1,42 +1,44 @@
 package org.rmqtt.http.api.endpoints;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import java.util.zip.Deflater;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.FrameworkUtil;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
-import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Reply;
+import org.rmqtt.support.backup.ArchiveWriter;
+import org.rmqtt.support.backup.FileTrees;
+import org.rmqtt.support.backup.Inventory;
+import org.rmqtt.support.backup.Locks;
+import org.rmqtt.support.backup.NodeLayout;
+import org.rmqtt.support.backup.Snapshots;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** What the plug-ins of this node keep, as one zip file; one at a time. */
+/** Serves the archive of {@code rmqttd backup}, one at a time. */
 public final class BackupArchive {
-    private static final long MOST_MINUTES = 10;
+    private static final Logger LOG = LoggerFactory.getLogger(BackupArchive.class);
 
     private final long node;
-    private final Path folder;
-    private final Supplier<List<Backup>> parts;
+    private final Path staging;
+    private final Supplier<List<Backup>> stores;
     private final Semaphore turn = new Semaphore(1);
 
-    /** The folder is this class's alone. Beside the data, files that are not written any more need no copy. */
-    public BackupArchive(long node, Path folder, Supplier<List<Backup>> parts) {
+    /** {@code staging} lies directly in the data directory, so that completed segments are linked and not copied. */
+    public BackupArchive(long node, Path staging, Supplier<List<Backup>> stores) {
         this.node = node;
-        this.folder = folder;
-        this.parts = parts;
+        this.staging = staging;
+        this.stores = stores;
     }
 
     public void addTo(List<Endpoint> all) {
@@ -44,71 +46,58 @@ public final class BackupArchive {
                 "POST",
                 "/backup",
                 "download_backup",
-                "Downloads a backup of this node's persisted sessions and Raft state; it contains payloads and secrets",
+                "Downloads a backup of this node's data, configuration and plug-in jars; it contains payloads, private keys and secrets",
                 List.of(),
-                request -> {
-                    if (parts.get().isEmpty()) {
-                        throw new ApiException(
-                                409, "nothing to back up: this node persists neither sessions nor a Raft log on disk");
-                    }
-                    return CompletableFuture.completedFuture(
-                            new Reply(200, "application/zip", "rmqtt-backup-node-" + node + ".zip", this::write));
-                }));
+                request -> CompletableFuture.completedFuture(
+                        new Reply(200, "application/zip", "rmqtt-backup-node-" + node + ".zip", this::write))));
     }
 
     private void write(OutputStream out) throws IOException {
         if (!turn.tryAcquire()) {
             throw new ApiException(409, "another backup is in progress");
         }
-        // closed only when it is whole, so that half a back-up is no zip file
-        ZipOutputStream zip = new ZipOutputStream(out);
-        zip.setComment("This backup contains message payloads and, from a cluster, secrets: store it securely.");
-        zip.setLevel(Deflater.BEST_SPEED);
-        try {
-            clear();
-            Files.createDirectories(folder);
-            parts.get().forEach(this::collect);
-            for (Path file : tree()) {
-                if (Files.isRegularFile(file)) {
-                    zip.putNextEntry(
-                            new ZipEntry(folder.relativize(file).toString().replace(File.separatorChar, '/')));
-                    Files.copy(file, zip);
-                }
-            }
+        try (Locks locks = new Locks()) {
+            Inventory inventory = collect(locks);
+            inventory.notes().forEach(note -> LOG.warn("Backup is incomplete. {}", note));
+            ArchiveWriter.write(inventory, release(), Instant.now(), out, LOG::debug);
         } finally {
             try {
-                clear();
+                FileTrees.delete(staging);
             } finally {
                 turn.release();
             }
         }
-        zip.close();
+        out.close();
     }
 
-    private void collect(Backup part) {
+    private Inventory collect(Locks locks) {
+        Path dataDir = staging.toAbsolutePath().getParent();
         try {
-            part.into(folder).toCompletableFuture().get(MOST_MINUTES, TimeUnit.MINUTES);
-        } catch (ExecutionException e) {
-            throw new ApiException(500, "backup failed: " + Failures.reason(e));
+            Snapshots.take(stores.get(), staging);
+            NodeLayout layout = NodeLayout.ofLastStart(dataDir)
+                    .orElseGet(() -> NodeLayout.current(
+                            dataDir,
+                            property("rmqtt.config.file").map(Path::of).orElse(null),
+                            property("felix.fileinstall.dir").map(Path::of).orElse(null),
+                            Long.toString(node)));
+            return Inventory.ofRunningNode(layout, staging, Inventory.ExternalFiles.OMIT, locks);
+        } catch (IOException e) {
+            throw new ApiException(500, "backup failed: " + e.getMessage());
         } catch (TimeoutException e) {
-            throw new ApiException(504, "backup timed out after " + MOST_MINUTES + " minutes");
+            throw new ApiException(504, e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ApiException(503, "the node is shutting down");
         }
     }
 
-    private List<Path> tree() throws IOException {
-        try (Stream<Path> all = Files.walk(folder)) {
-            return all.sorted(Comparator.reverseOrder()).toList();
-        }
+    private static String release() {
+        return property("rmqtt.version").orElse("");
     }
 
-    private void clear() throws IOException {
-        if (Files.exists(folder)) {
-            for (Path each : tree()) {
-                Files.delete(each);
-            }
-        }
+    private static Optional<String> property(String name) {
+        return Optional.ofNullable(FrameworkUtil.getBundle(BackupArchive.class))
+                .map(Bundle::getBundleContext)
+                .map(context -> context.getProperty(name));
     }
 }

@@ -1,0 +1,172 @@
+package org.rmqtt.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Jvm;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.support.backup.DataFiles;
+import org.rmqtt.test.support.Await;
+import org.rmqtt.test.support.Ports;
+
+/** A backup has every file of a node that the manual does not declare disposable, and restores the node elsewhere. */
+@Tag("long")
+class BackupIT {
+    private static final String TOKEN = "the-token-of-the-administrator";
+    private static final Pattern NAME = Pattern.compile("`([^`]+)`");
+
+    private final String raft = "node_grpc_addrs = ['1@127.0.0.1:%d']\nraft_peer_addrs = ['1@127.0.0.1:%d']"
+            .formatted(Ports.free(), Ports.free());
+
+    @TempDir
+    Path directory;
+
+    /** The names in the first column of the rows whose last column begins with a text. */
+    private static List<String> namesInManual(String backup) throws IOException {
+        return Files.readAllLines(BrokerProcess.root().resolve("docs/reference/data-directory.md")).stream()
+                .filter(line -> line.startsWith("| `"))
+                .map(line -> line.split("\\|", -1))
+                .filter(cells -> cells[cells.length - 2].strip().startsWith(backup))
+                .flatMap(cells -> NAME.matcher(cells[1]).results().map(name -> name.group(1)))
+                .toList();
+    }
+
+    private static boolean matchesAny(List<String> globs, String name) {
+        return globs.stream().anyMatch(glob -> name.matches(Pattern.quote(glob).replace("*", "\\E.*\\Q")));
+    }
+
+    private static List<String> files(Path root) throws IOException {
+        try (Stream<Path> all = Files.walk(root)) {
+            return all.filter(Files::isRegularFile)
+                    .map(file -> root.relativize(file).toString())
+                    .toList();
+        }
+    }
+
+    private List<String> entries(String archive) throws IOException {
+        try (ZipFile zip = new ZipFile(directory.resolve(archive).toFile())) {
+            return zip.stream().map(ZipEntry::getName).toList();
+        }
+    }
+
+    private String rmqttd(String line) throws Exception {
+        return Tools.run(directory, Jvm.rmqttd(line.split(" ", -1)).toArray(String[]::new));
+    }
+
+    private BrokerProcess start(String name) throws IOException {
+        Path jars = Files.createDirectories(directory.resolve(name).resolve("jars"));
+        BrokerProcess broker = BrokerProcess.in(directory.resolve(name))
+                .plugin("rmqtt-cluster-raft", raft)
+                .plugin("rmqtt-http-api", "http_bearer_token = '" + TOKEN + "'")
+                .plugin("rmqtt-message-storage", "storage.type = 'disk'")
+                .plugin("rmqtt-auth-file", "password_file = '" + directory.resolve("shared/passwd") + "'")
+                .arguments("--plugins-dir", jars.toString())
+                .start();
+        broker.awaitLine(line -> line.contains("is a member of the cluster"));
+        Await.until("the shell listens", () -> Files.exists(jars.resolveSibling("data/shell")));
+        api(broker).await("/bans", answer -> answer.status() == 200);
+        return broker;
+    }
+
+    private static Api api(BrokerProcess broker) {
+        return new Api(broker, "Authorization", "Bearer " + TOKEN);
+    }
+
+    private int download(BrokerProcess broker, String token) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + broker.httpPort() + "/api/v1/backup"))
+                .header("Authorization", "Bearer " + token)
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        Files.deleteIfExists(directory.resolve("api.zip"));
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofFile(directory.resolve("api.zip")))
+                .statusCode();
+    }
+
+    @Test
+    void theManualAndTheCodeDeclareTheSameFilesDisposable() throws IOException {
+        assertThat(namesInManual("no"))
+                .containsExactlyInAnyOrderElementsOf(
+                        Stream.of(DataFiles.LOCAL, DataFiles.TRANSIENT, DataFiles.TEMPORARY, DataFiles.IN_STORES)
+                                .flatMap(List::stream)
+                                .distinct()
+                                .toList());
+    }
+
+    @Test
+    void everyFileOfANodeIsArchivedOrDisposableAndTheNodeContinuesElsewhere() throws Exception {
+        rmqttd("init old/config");
+        Files.writeString(Files.createDirectory(directory.resolve("shared")).resolve("passwd"), "");
+        List<String> ofInit = files(directory.resolve("old/config"));
+        List<String> ofNode;
+        try (BrokerProcess broker = start("old");
+                Peer away = Peer.of(4, "away").notClean().connect(broker.port())) {
+            away.subscribe("t", 1);
+            away.publish("t", 1, "queued");
+            String operator = api(broker)
+                    .post("/tokens", "{\"name\":\"night-shift\",\"scope\":\"operate\",\"duration\":\"forever\"}")
+                    .object()
+                    .get("token")
+                    .getAsString();
+            api(broker).post("/bans", "{\"kind\":\"clientid\",\"value\":\"mallory\",\"duration\":\"forever\"}");
+            api(broker)
+                    .post("/accounts", "{\"name\":\"ada\",\"scope\":\"administer\",\"password\":\"a long password\"}");
+            assertThat(download(broker, operator)).isEqualTo(403);
+
+            ofNode = files(directory.resolve("old/data"));
+            assertThat(download(broker, TOKEN)).isEqualTo(200);
+            assertThat(rmqttd("backup node.zip --data-dir old/data")).contains("Also archived: ");
+        }
+
+        List<String> entries = entries("node.zip");
+        assertNothingIsMissing(ofNode, entries("api.zip"));
+        assertNothingIsMissing(ofNode, entries);
+        assertThat(entries).anyMatch(name -> name.startsWith("rmqtt-backup/external/"));
+        assertThat(entries("api.zip")).noneMatch(name -> name.startsWith("rmqtt-backup/external/"));
+
+        rmqttd("restore api.zip --new-cluster -f new/config/rmqtt.toml --data-dir new/data");
+        assertThat(files(directory.resolve("new/config"))).containsAll(ofInit);
+        try (BrokerProcess broker = start("new");
+                Peer back = Peer.of(4, "away").notClean().connect(broker.port())) {
+            assertThat(back.take().text()).isEqualTo("queued");
+            assertThat(api(broker).get("/bans").text()).contains("mallory");
+            assertThat(api(broker).get("/tokens").text()).contains("night-shift");
+            assertThat(api(broker).get("/accounts").text()).contains("ada");
+        }
+    }
+
+    private static void assertNothingIsMissing(List<String> files, List<String> entries) throws IOException {
+        List<String> missing = new ArrayList<>(files);
+        missing.removeAll(entries);
+        missing.removeIf(DataFiles::isDisposable);
+        // a snapshot stands for the Raft log, and that of a journal needs no mark of what is synced
+        assertThat(entries).contains("cluster.snapshot");
+        missing.removeIf(name -> name.matches("raft/.*|(sessions|messages)/synced"));
+        assertThat(missing).as("neither in the archive nor declared disposable").isEmpty();
+
+        List<String> documented = namesInManual("");
+        assertThat(files.stream().map(name -> name.split("/", 2)[0]).distinct())
+                .filteredOn(name -> !matchesAny(documented, name))
+                .as("each needs a row in docs/reference/data-directory.md")
+                .isEmpty();
+    }
+}
