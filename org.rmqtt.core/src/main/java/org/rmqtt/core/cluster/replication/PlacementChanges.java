@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.rmqtt.core.log.StateLog;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
@@ -108,23 +107,18 @@ final class PlacementChanges {
         Change old = changes.get(clientId);
         if (old != null && !old.isFilled) {
             remove(old);
+            again.accept(clientId);
         }
         return old == null || !old.isFilled;
     }
 
-    /** If a change involves such a node, a command must follow in any case: only that makes the node drop what it has received. */
-    void abandonIf(String clientId, LongPredicate isUnwanted) {
-        Change change = changes.get(clientId);
-        if (change != null && change.nodes.stream().anyMatch(isUnwanted::test)) {
-            unsure.put(clientId, change.configuration);
-        }
-    }
-
+    /** A command must follow each change that has begun: only that makes a node drop what it has received. */
     private void remove(Change change) {
         if (changes.remove(change.clientId, change)) {
             Line line = line(change);
             if (line.waiting.remove(change.clientId) == null) {
                 line.underWay--;
+                unsure.put(change.clientId, change.configuration);
             }
         }
     }

@@ -216,7 +216,6 @@ public final class ReplicaPlacement implements StateObserver {
             return;
         }
         Set<Long> wanted = wanted(clientId, place);
-        changes.abandonIf(clientId, node -> placement.capacity().of(node).rejects() && !wanted.contains(node));
         boolean isTooFew = wanted.size() < placement.policy().minReplicas() && !wanted.containsAll(place.copies());
         boolean isSettled = wanted.equals(Set.copyOf(place.copies()))
                 && !changes.isUnsure(clientId, place.configuration())

@@ -168,6 +168,25 @@ class ReplicaPlacementTest {
     }
 
     @Test
+    void aCommandTellsANodeToDropAReplicaThatWasAbandonedHalfway() {
+        policy = new ReplicaPolicy(3, 2);
+        up(2);
+        connect("c");
+        up(3);
+        fillsAtOnce = false;
+        look(2L, 3L);
+        assertThat(filled).containsExactly(Set.of(1L, 2L, 3L));
+
+        fillsAtOnce = true;
+        for (int i = 0; i < 5; i++) {
+            look(2L);
+        }
+
+        assertThat(kept).singleElement().extracting(Command.Keep::copies).isEqualTo(List.of(node(1), node(2)));
+        assertThat(keeper.hasMore()).isFalse();
+    }
+
+    @Test
     void aLowerReplicaCountDropsAFollower() {
         policy = new ReplicaPolicy(3, 2);
         up(2);
