@@ -26,6 +26,7 @@ import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.ScopeLog;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.Takes;
@@ -33,6 +34,7 @@ import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.core.client.BusyCheck;
+import org.rmqtt.core.cluster.ReplicatedScopes;
 import org.rmqtt.core.cluster.ReplicatedSettings;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.ProcessLoad;
@@ -230,6 +232,14 @@ public final class BrokerComponent {
                 new ReplicatedSettings(
                         broker.env(),
                         broker.cluster(),
+                        broker.cluster().stateMachine(),
+                        broker.node().operations()));
+        offer(
+                context,
+                ScopeLog.class,
+                new ReplicatedScopes(
+                        broker.env(),
+                        broker.cluster()::isMember,
                         broker.cluster().stateMachine(),
                         broker.node().operations()));
         offer(context, AlarmSource.class, broker.cluster().finalizer());

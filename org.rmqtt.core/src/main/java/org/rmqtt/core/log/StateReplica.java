@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -453,6 +454,16 @@ public final class StateReplica implements StateMachine, StateLog {
                         fail(number, Failure.UNAVAILABLE);
                     }
                 });
+    }
+
+    /** Completes with true when this node has applied all that was committed before the call, or with false if the log fails. */
+    public CompletableFuture<Boolean> barrier() {
+        CommandLog current = log;
+        return current == null
+                ? CompletableFuture.completedFuture(false)
+                : current.barrier()
+                        .handle((reached, failure) -> failure == null)
+                        .toCompletableFuture();
     }
 
     /** Takes back what waits for a reply, in the order of the submits; it may be applied all the same. */

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.SettingsLog.Change;
@@ -20,7 +21,7 @@ public final class SettingsBook {
     static final int MAX_REVISIONS = 100;
     private static final int MAX_HISTORY_CHARS = 4 << 20;
 
-    private final Map<String, Entry> entries = new TreeMap<>();
+    private final NavigableMap<String, Entry> entries = new TreeMap<>();
     private final Deque<Applied> history = new ArrayDeque<>();
     private long chars;
     private long historyChars;
@@ -97,6 +98,12 @@ public final class SettingsBook {
     /** A copy of all entries. */
     public Map<String, Entry> entries() {
         return new TreeMap<>(entries);
+    }
+
+    /** A copy of the entries whose keys begin with a prefix, whose last character is not U+FFFF. */
+    public Map<String, Entry> entries(String prefix) {
+        int last = prefix.length() - 1;
+        return new TreeMap<>(entries.subMap(prefix, prefix.substring(0, last) + (char) (prefix.charAt(last) + 1)));
     }
 
     /** The latest revisions, the oldest first. */
