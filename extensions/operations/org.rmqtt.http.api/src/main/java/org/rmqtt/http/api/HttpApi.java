@@ -21,6 +21,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -58,6 +59,7 @@ import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
+import org.rmqtt.api.config.ScopeLog;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.login.IdentityProvider;
@@ -113,6 +115,7 @@ import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.login.AccountEndpoints;
 import org.rmqtt.http.api.login.LoginService;
 import org.rmqtt.http.api.login.LoginServlet;
+import org.rmqtt.http.api.login.TokenChanges;
 import org.rmqtt.http.api.node.AccessActions;
 import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
@@ -125,6 +128,7 @@ import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.PluginActions;
 import org.rmqtt.http.api.node.PluginFaults;
 import org.rmqtt.http.api.node.QueueActions;
+import org.rmqtt.http.api.node.ScopeCommitter;
 import org.rmqtt.http.api.watch.AlarmBoard;
 import org.rmqtt.http.api.watch.ClientErrors;
 import org.rmqtt.http.api.watch.ConnectionLimitWatch;
@@ -166,6 +170,13 @@ public final class HttpApi implements ConfigurationListener {
         thread.setDaemon(true);
         return thread;
     });
+    /** It has its own thread, because it waits for the quorum. */
+    private final ScheduledThreadPoolExecutor reconciler = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "rmqtt-http-api-access");
+        thread.setDaemon(true);
+        return thread;
+    });
+
     private final GuardedServices guarded;
     private final JvmFigures jvm;
     private final NodeFigures figures;
@@ -177,6 +188,7 @@ public final class HttpApi implements ConfigurationListener {
     private final List<ServiceRegistration<?>> servlets = new ArrayList<>();
     private final Health health;
     private final Tokens tokens;
+    private final TokenChanges tokenChanges;
     private final LoginService logins;
     private final ApiGate gate;
     private final Audit audit;
@@ -232,6 +244,7 @@ public final class HttpApi implements ConfigurationListener {
             @Reference NodeConfig config,
             @Reference KeyCatalog keys,
             @Reference AccessControl control,
+            @Reference ScopeLog log,
             Map<String, Object> properties) {
         this.context = context;
         drain = new Drain(
@@ -293,11 +306,19 @@ public final class HttpApi implements ConfigurationListener {
         List<Endpoint> all = endpoints.all();
         RecentRows changes = new RecentRows(data.resolve("http-api-audit"));
         audit = new Audit(runtime.nodeId(), changes);
-        new TokenEndpoints(queries, tokens, changes, cluster, executor).addTo(all);
+        BooleanSupplier isRaftListed = () -> plugins.isListed(NodeQueries.RAFT);
+        tokenChanges = new TokenChanges(tokens, new ScopeCommitter(log, isRaftListed), queries, executor);
+        new TokenEndpoints(queries, tokens, changes, tokenChanges).addTo(all);
         logins = new LoginService(
-                data, queries, () -> Optional.ofNullable(identityProvider.get()), executor, this::reopen);
-        gate = new ApiGate(tokens, logins::hasAccounts, logins::caller);
-        new AccountEndpoints(logins, tokens, cluster, executor).addTo(all);
+                data,
+                queries,
+                new ScopeCommitter(log, isRaftListed),
+                tokens::areRequired,
+                () -> Optional.ofNullable(identityProvider.get()),
+                executor,
+                this::reopen);
+        gate = new ApiGate(tokens, logins::requiresLogin, logins::caller);
+        new AccountEndpoints(logins).addTo(all);
         alarms = new AlarmBoard(
                 runtime.nodeId(),
                 findings(registry, queues, data),
@@ -337,7 +358,9 @@ public final class HttpApi implements ConfigurationListener {
                 BrokerListener.class,
                 errors,
                 new Hashtable<>(Map.of(BrokerListener.TYPES, ClientErrors.EVENTS.toArray(String[]::new)))));
+        logins.refresh();
         apply();
+        reconciler.scheduleWithFixedDelay(this::reconcile, 0, 1, TimeUnit.SECONDS);
         executor.scheduleWithFixedDelay(replicas::deleteExpired, 1, 1, TimeUnit.HOURS);
         // the first call starts counting the internal sessions
         executor.execute(figures::stats);
@@ -369,6 +392,8 @@ public final class HttpApi implements ConfigurationListener {
             found.addAll(process.check(System.nanoTime()));
             found.addAll(backlogs.check(queues.views(), System.nanoTime()));
             guarded.conditions(alarmSources).forEach(each -> found.add(Finding.of(each)));
+            logins.conditions().forEach(each -> found.add(Finding.of(each)));
+            tokenChanges.conditions().forEach(each -> found.add(Finding.of(each)));
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;
         };
@@ -380,6 +405,17 @@ public final class HttpApi implements ConfigurationListener {
 
     private JsonArray alarmMeters() {
         return alarms.meters();
+    }
+
+    private void reconcile() {
+        try {
+            logins.reconcile();
+            tokenChanges.reconcile();
+        } catch (RuntimeException e) {
+            if (!reconciler.isShutdown()) {
+                LOG.warn("Failed to reconcile the accounts and API tokens with the cluster", e);
+            }
+        }
     }
 
     private void watch() {
@@ -599,6 +635,7 @@ public final class HttpApi implements ConfigurationListener {
         queries.use(null);
         services.forEach(ServiceRegistration::unregister);
         traces.close();
+        reconciler.shutdownNow();
         executor.shutdownNow();
         jvm.close();
         LOG.info("HTTP API stopped on node {}", runtime.nodeId());

@@ -5,10 +5,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
@@ -19,24 +16,18 @@ import org.rmqtt.http.api.http.RecentRows;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.http.Scope;
-import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
+import org.rmqtt.http.api.login.TokenChanges;
 import org.rmqtt.http.api.node.AccessActions;
-import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.NodeQueries;
 
 /** Who may use the API, and what they have done. */
-public record TokenEndpoints(
-        NodeQueries queries, Tokens tokens, RecentRows audit, ClusterChanges changes, Executor executor) {
+public record TokenEndpoints(NodeQueries queries, Tokens tokens, RecentRows audit, TokenChanges changes) {
     private static final List<String> FIELDS = List.of("name", "scope", "duration");
     private static final Duration LONGEST = Duration.ofDays(3650);
 
     public void addTo(List<Endpoint> all) {
-        queries.offerAtOnce("tokens", with -> {
-            tokens.merge(List.of(Json.GSON.fromJson(with.get("tokens"), Tokens.Token[].class)));
-            return Json.of();
-        });
         queries.offerAtOnce(
                 "audit", with -> Json.of("items", audit.last(with.get("limit").getAsInt())));
         all.add(new Endpoint(
@@ -69,9 +60,13 @@ public record TokenEndpoints(
                 List.of(),
                 this::create));
         all.add(new Endpoint(
-                "DELETE", "/tokens", "revoke_token", "Revokes a token on all nodes", List.of("name"), request -> spread(
-                                request, tokens.revocation(request.asked("name")))
-                        .thenApply(NodeAnswers::reply)));
+                "DELETE",
+                "/tokens",
+                "revoke_token",
+                "Revokes a token on all nodes",
+                List.of("name"),
+                request ->
+                        changes.revoke(request.caller(), request.asked("name")).thenApply(NodeAnswers::reply)));
         all.add(new Endpoint(
                 "GET",
                 "/audit",
@@ -110,7 +105,8 @@ public record TokenEndpoints(
                     "create an account or set " + Tokens.MAIN + " first: the API does not require authentication yet");
         }
         Tokens.Issued issued = tokens.issue(name, Scope.of(body.required("scope")), millis(body.required("duration")));
-        return spread(request, List.of(issued.token())).thenApply(nodes -> nodes.reply("token", issued.secret()));
+        return changes.create(request.caller(), issued.token())
+                .thenApply(nodes -> nodes.reply("token", issued.secret()));
     }
 
     private static long millis(String text) {
@@ -122,20 +118,5 @@ public record TokenEndpoints(
             throw ApiException.bad("field duration must be from 1s to " + LONGEST.toDays() + "d, or forever");
         }
         return duration.toMillis();
-    }
-
-    /** Nodes also exchange tokens directly, so a revocation takes effect even if the cluster has no quorum to commit it. */
-    private CompletionStage<NodeAnswers> spread(Request request, List<Tokens.Token> changed) {
-        Map<String, String> values = TokenScope.of(changed);
-        boolean isShared = values.keySet().stream().allMatch(key -> changes.isShared(TokenScope.NAME, key));
-        CompletionStage<Long> commit = isShared
-                ? changes.append(request.caller(), TokenScope.NAME, values).exceptionally(failure -> 0L)
-                : CompletableFuture.completedFuture(0L);
-        return commit.thenComposeAsync(
-                version -> {
-                    tokens.merge(changed);
-                    return queries.gather("tokens", Json.of("tokens", tokens.all()));
-                },
-                executor);
     }
 }

@@ -51,9 +51,17 @@ public final class TokenScope implements ConfigScope {
 
     @Override
     public void apply(Map<String, String> changes) {
-        Map<String, String> others = new HashMap<>(changes);
-        Optional.ofNullable(others.remove(Tokens.MAIN)).ifPresent(tokens::replaceMainHash);
-        tokens.merge(others.values().stream().map(TokenScope::parse).toList());
+        tokens.learn(named(changes));
+        Optional.ofNullable(changes.get(Tokens.MAIN)).ifPresent(tokens::replaceMainHash);
+        tokens.file().save();
+    }
+
+    /** The named tokens among the values of the scope. */
+    public static List<Tokens.Token> named(Map<String, String> values) {
+        return values.entrySet().stream()
+                .filter(each -> !each.getKey().equals(Tokens.MAIN))
+                .map(each -> parse(each.getValue()))
+                .toList();
     }
 
     private static Tokens.Token parse(String value) {

@@ -19,11 +19,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.rmqtt.api.config.OwnerFile;
 
 /**
  * The tokens of the API, as hashes in a file. A named one is only ever added and then revoked, so nodes agree whatever the order in
- * which they learn of it. Thread-safe; changes block, checks do not.
+ * which they learn of it. A revocation applies before it is persisted. Thread-safe; only the methods that persist block.
  */
 public final class Tokens {
     public static final String MAIN = "http_bearer_token";
@@ -59,14 +58,16 @@ public final class Tokens {
         }
     }
 
-    private final Path file;
     private final LongSupplier clock;
+    private final MirrorFile<Stored> file;
+    /** The tokens in the Raft log, revoked ones included. */
+    private List<Token> committed = List.of();
+
     private volatile Stored stored = new Stored(null, null, List.of());
     private volatile String configured;
 
     /** Fails if the file is damaged: going on without it might open the API. */
     public Tokens(Path file, String main, LongSupplier clock) {
-        this.file = file;
         this.clock = clock;
         try {
             if (Files.exists(file)) {
@@ -78,6 +79,7 @@ public final class Tokens {
                             + "; restore it, or delete it to accept only the configured " + MAIN,
                     e);
         }
+        this.file = new MirrorFile<>(file, stored, () -> stored, state -> Json.bytes(Json.GSON.toJsonTree(state)));
         configure(main);
     }
 
@@ -95,11 +97,15 @@ public final class Tokens {
     }
 
     /** Takes the main token of the configuration. */
-    public synchronized void configure(String main) {
-        configured = hash(main);
-        if (stored.main != null && !configured.equals(stored.replaced)) {
-            store(new Stored(null, null, stored.tokens));
+    public void configure(String main) {
+        synchronized (this) {
+            configured = hash(main);
+            if (stored.main == null || configured.equals(stored.replaced)) {
+                return;
+            }
+            stored = new Stored(null, null, stored.tokens);
         }
+        file.trySave();
     }
 
     /** Takes one that counts in its place. */
@@ -107,8 +113,11 @@ public final class Tokens {
         replaceMainHash(hash(main));
     }
 
-    synchronized void replaceMainHash(String hash) {
-        store(new Stored(hash, configured, stored.tokens));
+    void replaceMainHash(String hash) {
+        synchronized (this) {
+            stored = new Stored(hash, configured, stored.tokens);
+        }
+        file.save();
     }
 
     String main() {
@@ -144,16 +153,8 @@ public final class Tokens {
         return hash(Json.GSON.toJson(all()));
     }
 
-    /** Makes one that lasts so long, or for ever with 0. It is valid once it is {@linkplain #merge merged}. */
-    public synchronized Issued issue(String name, Scope scope, long millis) {
-        if (name.equals(MAIN) || named().anyMatch(token -> token.name.equals(name))) {
-            throw new ApiException(409, "a token named " + name + " already exists");
-        }
-        merge(List.of());
-        if (all().size() >= MOST) {
-            throw new ApiException(
-                    409, "the limit of " + MOST + " tokens is reached; revoked tokens count until they expire");
-        }
+    /** Generates a token that lasts so long, or for ever with 0. It is valid once it is added. */
+    public Issued issue(String name, Scope scope, long millis) {
         byte[] random = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(random);
         String secret = "rmqtt_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
@@ -161,39 +162,86 @@ public final class Tokens {
         return new Issued(new Token(hash(secret), name, scope, now, millis == 0 ? 0 : now + millis, 0), secret);
     }
 
-    /** The tokens of a name as revoked ones, to be {@linkplain #merge merged}. */
+    /** Throws an {@link ApiException} with status 409 if the name is taken or the limit is reached. */
+    public void requireRoomFor(String name) {
+        learn(List.of());
+        if (name.equals(MAIN) || named().anyMatch(token -> token.name.equals(name))) {
+            throw new ApiException(409, "a token named " + name + " already exists");
+        }
+        if (all().size() >= MOST) {
+            throw new ApiException(
+                    409, "the limit of " + MOST + " tokens is reached; revoked tokens count until they expire");
+        }
+    }
+
+    /** Adds a token on a node without a Raft log. It becomes valid only if it can be persisted. */
+    public void add(Token token) {
+        file.writeAhead(
+                () -> {
+                    requireRoomFor(token.name);
+                    return merged(List.of(token));
+                },
+                () -> learn(List.of(token)));
+    }
+
+    /** The tokens of a name as revoked ones, to be {@linkplain #merge merged}; empty if there is none. */
     public List<Token> revocation(String name) {
-        List<Token> revoked = named().filter(token -> token.name.equals(name))
-                .map(token -> new Token(token.hash, name, token.scope, token.created, token.ends, clock.getAsLong()))
+        long now = Math.max(1, clock.getAsLong());
+        return named().filter(token -> token.name.equals(name))
+                .map(token -> new Token(token.hash, name, token.scope, token.created, token.ends, now))
                 .toList();
-        if (revoked.isEmpty()) {
-            throw ApiException.missing("unknown token " + name);
-        }
-        return revoked;
     }
 
-    /** Adds what another node knows, and forgets those that have ended. */
-    public synchronized void merge(List<Token> others) {
+    /** Applies and persists tokens and revocations. They stay in effect if persisting them fails. */
+    public void merge(List<Token> others) {
+        learn(others);
+        file.save();
+    }
+
+    /** Applies tokens and revocations in memory, and forgets those that have expired. */
+    public synchronized void learn(List<Token> others) {
+        Stored next = merged(others);
+        if (!next.equals(stored)) {
+            stored = next;
+        }
+    }
+
+    /** Applies the content of the Raft log in memory. */
+    public synchronized void learnCommitted(List<Token> inLog) {
+        committed = List.copyOf(inLog);
+        learn(List.of());
+    }
+
+    /** The tokens and revocations that the Raft log lacks. */
+    public synchronized List<Token> uncommitted() {
+        Map<String, Token> inLog = byHash(committed.stream());
+        return all().stream()
+                .filter(token -> !inLog.containsKey(token.hash) || inLog.get(token.hash).revoked < token.revoked)
+                .toList();
+    }
+
+    /** The log's revocations outlive the file's, so they also stop a token from an old copy. A revocation expires only once it is committed. */
+    private synchronized Stored merged(List<Token> others) {
         long now = clock.getAsLong();
-        Map<String, Token> known = new TreeMap<>();
-        Stream.concat(all().stream(), others.stream())
-                .forEach(token ->
-                        known.merge(token.hash, token, BinaryOperator.maxBy(Comparator.comparingLong(Token::revoked))));
-        known.values()
-                .removeIf(token -> token.ends != 0 && token.ends <= now
-                        || token.revoked != 0 && now - token.revoked > REMEMBERED_MILLIS);
-        store(new Stored(stored.main, stored.replaced, List.copyOf(known.values())));
+        Map<String, Token> inLog = byHash(committed.stream());
+        Map<String, Token> known = byHash(Stream.of(all(), committed, others).flatMap(List::stream));
+        known.values().removeIf(token -> {
+            boolean isPending = token.revoked != 0 && inLog.getOrDefault(token.hash, token).revoked == 0;
+            return !isPending
+                    && (token.ends != 0 && token.ends <= now
+                            || token.revoked != 0 && now - token.revoked > REMEMBERED_MILLIS);
+        });
+        return new Stored(stored.main, stored.replaced, List.copyOf(known.values()));
     }
 
-    private void store(Stored next) {
-        if (next.equals(stored)) {
-            return;
-        }
-        try {
-            OwnerFile.write(file, Json.bytes(Json.GSON.toJsonTree(next)));
-        } catch (IOException e) {
-            throw new ApiException(500, "failed to write " + file + ": " + e.getMessage());
-        }
-        stored = next;
+    private static Map<String, Token> byHash(Stream<Token> tokens) {
+        Map<String, Token> known = new TreeMap<>();
+        tokens.forEach(token ->
+                known.merge(token.hash, token, BinaryOperator.maxBy(Comparator.comparingLong(Token::revoked))));
+        return known;
+    }
+
+    public MirrorFile<?> file() {
+        return file;
     }
 }

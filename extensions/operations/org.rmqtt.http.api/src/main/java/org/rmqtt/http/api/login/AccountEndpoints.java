@@ -2,11 +2,8 @@ package org.rmqtt.http.api.login;
 
 import com.google.gson.JsonArray;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
@@ -15,11 +12,11 @@ import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
-import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.NodeAnswers;
+import org.rmqtt.http.api.node.ScopeCommitter;
 
 /** Lets administrators manage accounts and end logins. */
-public record AccountEndpoints(LoginService service, Tokens tokens, ClusterChanges changes, Executor executor) {
+public record AccountEndpoints(LoginService service) {
     private static final List<String> FIELDS = List.of("name", "scope", "password");
 
     public void addTo(List<Endpoint> all) {
@@ -83,47 +80,17 @@ public record AccountEndpoints(LoginService service, Tokens tokens, ClusterChang
             throw ApiException.bad(
                     "field name must have 1 to 64 letters, digits or . _ @ + -, and begin with a letter or digit");
         }
-        Optional<String> newHash = body.secret("password").map(Passwords::hash);
-        Optional<Account> old = service.accounts().find(name);
-        String hash = newHash.or(() -> old.map(Account::hash))
-                .orElseThrow(() -> ApiException.bad("field password is missing"));
-        Scope scope = old.isEmpty() || body.json().has("scope")
-                ? Scope.of(body.required("scope"))
-                : old.get().scope();
-        return commit(request, service.accounts().next(name, scope, hash));
-    }
-
-    private CompletionStage<Reply> remove(Request request) {
-        String name = request.asked("name");
-        Account old = service.accounts().find(name).orElseThrow(() -> ApiException.missing("unknown account " + name));
-        return commit(request, service.accounts().next(name, old.scope(), ""));
-    }
-
-    /** Nodes also exchange the change directly, so it takes effect even if the cluster has no quorum to commit it. */
-    private CompletionStage<Reply> commit(Request request, Account account) {
-        requireAdministrator(account);
-        CompletionStage<Long> committed = changes.isShared(Accounts.SCOPE, account.name())
-                ? changes.append(request.caller(), Accounts.SCOPE, Map.of(account.name(), Json.GSON.toJson(account)))
-                        .exceptionally(failure -> 0L)
-                : CompletableFuture.completedFuture(0L);
-        return committed
-                .thenComposeAsync(version -> service.replication().push(List.of(account), List.of()), executor)
+        String hash = body.secret("password").map(Passwords::hash).orElse(null);
+        Scope scope = body.json().has("scope") ? Scope.of(body.required("scope")) : null;
+        return service.changes()
+                .set(ScopeCommitter.author(request.caller()), name, scope, hash)
                 .thenApply(NodeAnswers::reply);
     }
 
-    /** This also keeps the removal of the last account from opening the API. */
-    private void requireAdministrator(Account changed) {
-        boolean remains = tokens.areRequired()
-                || isAdministrator(changed)
-                || service.accounts().existing().stream()
-                        .anyMatch(other -> !other.name().equals(changed.name()) && isAdministrator(other));
-        if (!remains) {
-            throw new ApiException(409, "without http_bearer_token, one account must have the scope administer");
-        }
-    }
-
-    private static boolean isAdministrator(Account account) {
-        return !account.isRemoved() && account.scope() == Scope.ADMINISTER;
+    private CompletionStage<Reply> remove(Request request) {
+        return service.changes()
+                .remove(ScopeCommitter.author(request.caller()), request.asked("name"))
+                .thenApply(NodeAnswers::reply);
     }
 
     private CompletionStage<Reply> signOut(Request request) {
@@ -135,6 +102,6 @@ public record AccountEndpoints(LoginService service, Tokens tokens, ClusterChang
         if (ended.isEmpty()) {
             throw ApiException.missing(name + " is not signed in");
         }
-        return service.replication().push(List.of(), ended).thenApply(NodeAnswers::reply);
+        return service.replication().pushLogins(ended).thenApply(NodeAnswers::reply);
     }
 }

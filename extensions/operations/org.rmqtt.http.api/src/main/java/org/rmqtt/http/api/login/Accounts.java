@@ -1,138 +1,141 @@
 package org.rmqtt.http.api.login;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import org.rmqtt.api.config.ConfigScope;
-import org.rmqtt.api.config.OwnerFile;
-import org.rmqtt.http.api.http.ApiException;
-import org.rmqtt.http.api.http.Json;
-import org.rmqtt.http.api.http.Scope;
+import java.util.function.UnaryOperator;
+import org.rmqtt.http.api.http.MirrorFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * The local accounts, persisted in a file and shared as a part of the cluster configuration. The latest version of an account wins, so
- * nodes agree whatever the order in which they learn of changes. Thread-safe; changes block, lookups do not.
- */
-final class Accounts implements ConfigScope {
-    static final String SCOPE = "accounts";
+/** This node's accounts. A change applies in memory, and the caller then saves the {@link #file}. Thread-safe; only the file blocks. */
+final class Accounts {
+    private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
 
-    private static final int MAX_ACCOUNTS = 1000;
-    private static final long TOMBSTONE_MILLIS = TimeUnit.DAYS.toMillis(365);
-    private static final BinaryOperator<Account> LATEST =
-            BinaryOperator.maxBy(Comparator.comparingLong(Account::changed).thenComparing(Account::toString));
-
-    private final Path file;
     private final LongSupplier clock;
+    private final BooleanSupplier hasMainToken;
     private final Runnable onChange;
-    private volatile Map<String, Account> byName = Map.of();
-    private volatile Map<String, String> values = Map.of();
+    private final MirrorFile<AccountFile> file;
+    private volatile View view;
 
-    /** Fails if the file is damaged, because going on without it might open the API. */
-    Accounts(Path file, LongSupplier clock, Runnable onChange) {
-        this.file = file;
-        this.clock = clock;
-        this.onChange = onChange;
-        try {
-            if (!Files.notExists(file)) {
-                use(merged(List.of(Json.GSON.fromJson(Files.readString(file), Account[].class))));
-            }
-        } catch (IOException | RuntimeException e) {
-            throw new IllegalStateException(
-                    "failed to read the account file " + file + "; restore it, or delete it to remove all accounts", e);
+    /**
+     * The state with what lookups need of it.
+     *
+     * @param usable the accounts that can sign in. One whose new password is not committed yet cannot
+     */
+    private record View(AccountFile content, List<Account> all, List<Account> existing, Map<String, Account> usable) {
+        static View of(AccountFile content) {
+            Map<String, Account> confirmed = content.state().confirmed();
+            List<Account> all = List.copyOf(content.state().effective().values());
+            List<Account> existing =
+                    all.stream().filter(account -> !account.isRemoved()).toList();
+            Map<String, Account> usable = new TreeMap<>();
+            existing.stream()
+                    .filter(account -> account.hash()
+                            .equals(confirmed
+                                    .getOrDefault(account.name(), account)
+                                    .hash()))
+                    .forEach(account -> usable.put(account.name(), account));
+            return new View(content, all, existing, usable);
         }
     }
 
+    Accounts(Path path, LongSupplier clock, BooleanSupplier hasMainToken, Runnable onChange) {
+        this.clock = clock;
+        this.hasMainToken = hasMainToken;
+        this.onChange = onChange;
+        view = View.of(AccountFile.read(path));
+        file = new MirrorFile<>(path, view.content(), () -> view.content(), AccountFile::bytes);
+    }
+
+    /** The account of that name, if it can sign in. */
     Optional<Account> find(String name) {
-        return Optional.ofNullable(byName.get(name)).filter(account -> !account.isRemoved());
+        return Optional.ofNullable(view.usable().get(name));
     }
 
     /** Sorted by name, without tombstones. */
     List<Account> existing() {
-        return all().stream().filter(account -> !account.isRemoved()).toList();
+        return view.existing();
     }
 
-    /** Sorted by name, with tombstones. */
+    /** Sorted by name, with the tombstones of the last year. */
     List<Account> all() {
-        return List.copyOf(byName.values());
+        long now = now();
+        return view.all().stream().filter(account -> !account.isExpired(now)).toList();
     }
 
-    /** The next version of an account, which takes effect when it is {@linkplain #merge merged}. */
-    Account next(String name, Scope scope, String hash) {
-        Account previous = byName.get(name);
-        if (previous == null && byName.size() >= MAX_ACCOUNTS) {
-            throw new ApiException(
-                    409, "the limit of " + MAX_ACCOUNTS + " accounts is reached; removed accounts count for a year");
-        }
-        // the previous version may come from a node whose clock is ahead
-        return new Account(
-                name, scope, hash, Math.max(clock.getAsLong(), previous == null ? 0 : previous.changed() + 1));
+    boolean requiresLogin() {
+        View current = view;
+        return !current.existing().isEmpty() || current.content().isLocked();
     }
 
-    synchronized void merge(Collection<Account> others) {
-        Map<String, Account> next = merged(others);
-        if (next.equals(byName)) {
+    boolean hasMainToken() {
+        return hasMainToken.getAsBoolean();
+    }
+
+    long now() {
+        return clock.getAsLong();
+    }
+
+    AccountState state() {
+        return view.content().state();
+    }
+
+    MirrorFile<AccountFile> file() {
+        return file;
+    }
+
+    /**
+     * Replaces the state. The removal of the last account never opens the API: it may come from a node that has a token, or from parallel
+     * changes in a cluster without a log.
+     */
+    synchronized void update(UnaryOperator<AccountState> change) {
+        AccountFile before = view.content();
+        AccountState state = change.apply(before.state());
+        boolean isEmpty = state.equals(before.state())
+                ? existing().isEmpty()
+                : state.effective().values().stream().allMatch(Account::isRemoved);
+        AccountFile after = new AccountFile(state, isEmpty && requiresLogin() && !hasMainToken());
+        if (after.equals(before)) {
             return;
         }
-        try {
-            OwnerFile.write(file, Json.bytes(Json.GSON.toJsonTree(List.copyOf(next.values()))));
-        } catch (IOException e) {
-            throw new ApiException(500, "failed to write " + file + ": " + e.getMessage());
+        view = View.of(after);
+        if (after.isLocked() && !before.isLocked()) {
+            LOG.error("The last account was removed, and this node has no http_bearer_token. Its HTTP API refuses all"
+                    + " logins; set http_bearer_token in rmqtt-http-api.toml to regain access");
         }
-        use(next);
         onChange.run();
     }
 
-    private Map<String, Account> merged(Collection<Account> others) {
-        Map<String, Account> next = new TreeMap<>(byName);
-        others.forEach(account -> next.merge(account.name(), account, LATEST));
-        long oldest = clock.getAsLong() - TOMBSTONE_MILLIS;
-        next.values().removeIf(account -> account.isRemoved() && account.changed() < oldest);
-        return next;
+    /** Applies the content of the Raft log, unless a later version is known. */
+    void learn(CommittedAccounts next) {
+        update(state -> next.version() > state.committed().version() ? withCommitted(state, next) : state);
     }
 
-    private void use(Map<String, Account> next) {
-        byName = next;
-        values = next.values().stream().collect(Collectors.toUnmodifiableMap(Account::name, Json.GSON::toJson));
+    /** Applies the content of the Raft log that the quorum has confirmed. After a restore its version may be lower than the known one. */
+    void reset(CommittedAccounts next) {
+        update(state -> withCommitted(state, next));
     }
 
-    @Override
-    public String name() {
-        return SCOPE;
+    private static AccountState withCommitted(AccountState state, CommittedAccounts next) {
+        Map<String, Account> inLog = next.accounts();
+        for (String name : state.standalone()) {
+            if (inLog.containsKey(name) && !inLog.get(name).equals(state.known().get(name))) {
+                LOG.warn(
+                        "Replaced the account {} from before this node joined: the cluster has or had an account of that"
+                                + " name, and its version applies",
+                        name);
+            }
+        }
+        return state.withCommitted(next);
     }
 
-    @Override
-    public Map<String, String> values() {
-        return values;
-    }
-
-    @Override
-    public void apply(Map<String, String> changes) {
-        merge(changes.values().stream().map(Accounts::parse).toList());
-    }
-
-    @Override
-    public String shown(String key, String value) {
-        Account account = parse(value);
-        return account.isRemoved() ? "removed" : account.scope().word();
-    }
-
-    /** A rollback would restore an old password. */
-    @Override
-    public boolean isReversible() {
-        return false;
-    }
-
-    private static Account parse(String value) {
-        return Json.GSON.fromJson(value, Account.class);
+    /** Applies a change only after it is persisted. */
+    void updateDurably(UnaryOperator<AccountState> change) {
+        file.writeAhead(() -> new AccountFile(change.apply(state()), false), () -> update(change));
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.config.ConfigScope;
@@ -12,12 +13,14 @@ import org.rmqtt.api.login.IdentityProvider;
 import org.rmqtt.api.login.LoginException;
 import org.rmqtt.api.login.Logins;
 import org.rmqtt.api.login.Operator;
+import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.operation.AuditLog;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.NodeQueries;
+import org.rmqtt.http.api.node.ScopeCommitter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +30,7 @@ public final class LoginService implements Logins {
     private static final String CREDENTIAL = "login";
 
     private final Accounts accounts;
+    private final AccountChanges changes;
     private final LoginStore logins;
     private final Replication replication;
     private final Passwords passwords;
@@ -35,28 +39,53 @@ public final class LoginService implements Logins {
     /**
      * Reads the accounts and logins of a data directory.
      *
+     * @param hasMainToken whether {@code http_bearer_token} is set
      * @param onAccountChange must not block
      */
     public LoginService(
             Path data,
             NodeQueries queries,
+            ScopeCommitter committer,
+            BooleanSupplier hasMainToken,
             Supplier<Optional<IdentityProvider>> provider,
             Executor executor,
             Runnable onAccountChange) {
         this.provider = provider;
-        accounts = new Accounts(data.resolve("http-api-accounts"), System::currentTimeMillis, onAccountChange);
+        accounts = new Accounts(
+                data.resolve("http-api-accounts"), System::currentTimeMillis, hasMainToken, onAccountChange);
         logins = new LoginStore(data.resolve("http-api-logins"), System::currentTimeMillis);
-        replication = new Replication(queries, accounts, logins, executor);
+        replication = new Replication(queries, accounts, logins, committer::usesLog, executor);
+        changes = new AccountChanges(accounts, committer, replication, queries.self(), System::nanoTime);
         passwords = new Passwords(accounts, System::nanoTime);
     }
 
     /** The accounts as a part of the cluster configuration. */
     public ConfigScope configScope() {
-        return accounts;
+        return new AccountScope(accounts, changes::refresh);
     }
 
     public boolean hasAccounts() {
         return !accounts.existing().isEmpty();
+    }
+
+    /** True while there are accounts, and after the last one was removed on a node without {@code http_bearer_token}. */
+    public boolean requiresLogin() {
+        return accounts.requiresLogin();
+    }
+
+    /** Applies what this node has received of the Raft log. Does not block. */
+    public void refresh() {
+        changes.refresh();
+    }
+
+    /** Applies the Raft log, and commits what it lacks; to be called periodically. It may wait for the quorum. */
+    public void reconcile() {
+        changes.reconcile();
+    }
+
+    /** The alarms about changes that are not committed or not persisted. */
+    public List<Condition> conditions() {
+        return changes.conditions();
     }
 
     /** Fetches the changes that this node has missed; to be called periodically. */
@@ -119,7 +148,7 @@ public final class LoginService implements Logins {
 
     /** The browser's next request may go to any node. A node that does not answer in time pulls the change later. */
     private void push(Login login) {
-        replication.push(List.of(), List.of(login)).toCompletableFuture().join();
+        replication.pushLogins(List.of(login)).toCompletableFuture().join();
     }
 
     @Override
@@ -144,15 +173,9 @@ public final class LoginService implements Logins {
                 name, password, address, Cookies.DEVICE.read(headers).orElse(""));
     }
 
-    /** Ends all logins of the account. It bypasses the configuration history, which a read-only user must not be able to fill. */
+    /** Ends all logins of the account. */
     Account changePassword(Account account, String password, String address) {
-        String hash = Passwords.hash(password);
-        Account changed = accounts.next(account.name(), account.scope(), hash);
-        // hashing takes a while, and a removal in that time must not be undone
-        if (!accounts.find(account.name()).equals(Optional.of(account))) {
-            throw new ApiException(409, "the account was changed in the meantime");
-        }
-        replication.push(List.of(changed), List.of()).toCompletableFuture().join();
+        Account changed = changes.changeOwnPassword(account, Passwords.hash(password));
         AUDIT.info("Password changed: {} from {}", account.name(), address);
         return changed;
     }
@@ -163,6 +186,10 @@ public final class LoginService implements Logins {
 
     Accounts accounts() {
         return accounts;
+    }
+
+    AccountChanges changes() {
+        return changes;
     }
 
     List<Login> logins() {

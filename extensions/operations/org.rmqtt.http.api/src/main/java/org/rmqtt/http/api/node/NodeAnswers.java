@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,13 @@ public record NodeAnswers(Map<Long, Object> answers) {
         JsonObject json = Json.of(pairs);
         json.add("errors", errors());
         return Reply.json(json);
+    }
+
+    /** The same answers, with an error for one node. It is added to the error that the node has already. */
+    public NodeAnswers withError(long node, String error) {
+        Map<Long, Object> all = new LinkedHashMap<>(answers);
+        all.put(node, all.get(node) instanceof String earlier ? error + "; " + earlier : error);
+        return new NodeAnswers(all);
     }
 
     /** The rows of the nodes that have not answered. */

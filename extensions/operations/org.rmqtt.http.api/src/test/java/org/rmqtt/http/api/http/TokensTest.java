@@ -22,7 +22,7 @@ class TokensTest {
 
     private static String create(Tokens tokens, String name, Scope scope, long millis) {
         Tokens.Issued issued = tokens.issue(name, scope, millis);
-        tokens.merge(List.of(issued.token()));
+        tokens.add(issued.token());
         return issued.secret();
     }
 

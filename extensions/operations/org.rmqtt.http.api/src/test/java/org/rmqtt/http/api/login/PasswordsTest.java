@@ -25,8 +25,8 @@ class PasswordsTest {
 
     @BeforeEach
     void createAccounts(@TempDir Path directory) {
-        accounts = new Accounts(directory.resolve("accounts"), () -> 1, () -> {});
-        accounts.merge(List.of(ADA, new Account("ops", Scope.READ, HASH, 1)));
+        accounts = new Accounts(directory.resolve("accounts"), () -> 1, () -> false, () -> {});
+        accounts.update(state -> state.withLatest(List.of(ADA, new Account("ops", Scope.READ, HASH, 1)), 1));
         passwords = new Passwords(accounts, () -> nanos);
     }
 
@@ -74,7 +74,8 @@ class PasswordsTest {
             assertThat(status("ada", RIGHT, "192.0.2.1", "")).isEqualTo(200);
         }
 
-        accounts.merge(List.of(accounts.next("ada", Scope.READ, Passwords.hash("another one"))));
+        Account changed = new Account("ada", Scope.READ, Passwords.hash("another one"), 2);
+        accounts.update(state -> state.withLatest(List.of(changed), 1));
 
         assertThat(status("ada", RIGHT, "192.0.2.1", "")).isEqualTo(401);
         assertThat(status("unknown", RIGHT, "192.0.2.1", "")).isEqualTo(401);

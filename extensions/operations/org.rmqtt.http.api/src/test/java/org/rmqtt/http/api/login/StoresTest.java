@@ -20,7 +20,11 @@ class StoresTest {
     private long now = 1000;
 
     private Accounts accounts() {
-        return new Accounts(directory.resolve("accounts"), () -> now, () -> {});
+        return new Accounts(directory.resolve("accounts"), () -> now, () -> false, () -> {});
+    }
+
+    private void merge(Accounts accounts, Account account) {
+        accounts.updateDurably(state -> state.withLatest(List.of(account), now));
     }
 
     private LoginStore logins() {
@@ -35,12 +39,13 @@ class StoresTest {
     void aRemovalSurvivesARestartAndAStaleNodeWhoseClockIsAhead() {
         Accounts accounts = accounts();
         Account stale = new Account("ada", Scope.READ, "hash", now + 60_000);
-        accounts.merge(List.of(stale));
+        merge(accounts, stale);
         assertThat(accounts().find("ada")).contains(stale);
 
-        accounts.merge(List.of(accounts.next("ada", Scope.READ, "")));
+        AccountChange removal = new AccountChange(new AccountChange.Id(now, 1), "ops", "ada", null, "", null, false);
+        accounts.updateDurably(state -> state.withLocal(removal, now));
         Accounts restarted = accounts();
-        restarted.merge(List.of(stale));
+        merge(restarted, stale);
 
         assertThat(restarted.existing()).isEmpty();
     }

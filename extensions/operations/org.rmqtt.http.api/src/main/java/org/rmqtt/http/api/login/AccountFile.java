@@ -1,0 +1,93 @@
+package org.rmqtt.http.api.login;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.rmqtt.http.api.http.Json;
+
+/**
+ * The content of {@code http-api-accounts}: a JSON array of the accounts in effect. An earlier release ignores the further fields, so
+ * it enforces the pending withdrawals too, and drops those fields when it writes the file.
+ *
+ * @param isLocked whether the API stays closed although no account is left
+ */
+record AccountFile(AccountState state, boolean isLocked) {
+    private static final String STANDALONE = "standalone";
+    private static final String LINEAGE = "lineage";
+    private static final String LOCKED = "locked";
+    private static final String CONFIRMED = "confirmed";
+    private static final String PENDING = "pending";
+
+    /** Fails if the file is damaged, because going on without it might open the API. */
+    static AccountFile read(Path file) {
+        try {
+            return Files.notExists(file)
+                    ? new AccountFile(AccountState.EMPTY, false)
+                    : parse(Json.GSON.fromJson(Files.readString(file), JsonObject[].class));
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalStateException(
+                    "failed to read the account file " + file + "; restore it, or delete it to remove all accounts", e);
+        }
+    }
+
+    private static AccountFile parse(JsonObject[] rows) {
+        Map<String, Account> known = new TreeMap<>();
+        Map<String, List<AccountChange.Id>> lineage = new TreeMap<>();
+        Set<String> standalone = new HashSet<>();
+        List<AccountChange> pending = new ArrayList<>();
+        boolean isLocked = false;
+        for (JsonObject row : rows) {
+            Account account = Json.GSON.fromJson(row.has(CONFIRMED) ? row.get(CONFIRMED) : row, Account.class);
+            known.put(account.name(), account);
+            if (row.has(LINEAGE)) {
+                lineage.put(account.name(), List.of(Json.GSON.fromJson(row.get(LINEAGE), AccountChange.Id[].class)));
+            }
+            if (row.has(STANDALONE)) {
+                standalone.add(account.name());
+            }
+            if (row.has(PENDING)) {
+                pending.addAll(List.of(Json.GSON.fromJson(row.get(PENDING), AccountChange[].class)));
+            }
+            isLocked |= row.has(LOCKED);
+        }
+        pending.sort(Comparator.comparingLong(change -> change.id().time()));
+        return new AccountFile(
+                new AccountState(known, lineage, standalone, pending, CommittedAccounts.UNKNOWN), isLocked);
+    }
+
+    byte[] bytes() {
+        Map<String, Account> confirmed = state.confirmed();
+        JsonArray rows = new JsonArray();
+        state.effective().forEach((name, account) -> {
+            JsonObject row = Json.GSON.toJsonTree(account).getAsJsonObject();
+            List<AccountChange> pending = state.pending().stream()
+                    .filter(change -> change.name().equals(name))
+                    .map(state.committed()::remainderOf)
+                    .toList();
+            if (!pending.isEmpty()) {
+                row.add(CONFIRMED, Json.GSON.toJsonTree(confirmed.get(name)));
+                row.add(PENDING, Json.GSON.toJsonTree(pending));
+            }
+            if (!state.lineage().getOrDefault(name, List.of()).isEmpty()) {
+                row.add(LINEAGE, Json.GSON.toJsonTree(state.lineage().get(name)));
+            }
+            if (state.standalone().contains(name)) {
+                row.addProperty(STANDALONE, true);
+            }
+            if (isLocked) {
+                row.addProperty(LOCKED, true);
+            }
+            rows.add(row);
+        });
+        return Json.bytes(rows);
+    }
+}
