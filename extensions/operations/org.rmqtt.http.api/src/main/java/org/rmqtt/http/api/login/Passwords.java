@@ -2,7 +2,6 @@ package org.rmqtt.http.api.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,15 +10,14 @@ import java.util.function.LongSupplier;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.support.hash.HashKind;
+import org.rmqtt.support.login.LimitExceededException;
+import org.rmqtt.support.login.SignInLimit;
 
 /**
  * Checks passwords, and limits the rate of failures. No limit applies to an account as a whole, because a stranger could use it up: a
  * browser that has signed in before has a limit of its own, and all others are limited by their address. Thread-safe; blocks.
  */
 final class Passwords {
-    static final int ATTEMPTS_PER_NAME = 10;
-    static final int ATTEMPTS_PER_ADDRESS = 60;
-
     private static final int MIN_CHARS = 8;
     /** bcrypt ignores the rest. */
     private static final int MAX_BYTES = 72;
@@ -29,17 +27,21 @@ final class Passwords {
     private static final String DECOY = "$2y$10$" + ".".repeat(53);
 
     private final Accounts accounts;
-    private final RateLimit byName;
-    private final RateLimit byAddress;
+    private final SignInLimit limit;
     /** Strangers get one core. */
     private final Semaphore hashing = new Semaphore(1, true);
     /** A fast digest of each account's verified password, since basic authentication sends it with every request. */
     private final Map<String, String> verified = new ConcurrentHashMap<>();
 
+    /** The outcomes of an attempt that do not count as a failure. */
+    private enum Outcome {
+        CORRECT,
+        NOT_CHECKED
+    }
+
     Passwords(Accounts accounts, LongSupplier nanoClock) {
         this.accounts = accounts;
-        byName = new RateLimit(ATTEMPTS_PER_NAME, Duration.ofSeconds(30), nanoClock);
-        byAddress = new RateLimit(ATTEMPTS_PER_ADDRESS, Duration.ofSeconds(2), nanoClock);
+        limit = new SignInLimit(nanoClock);
     }
 
     static String hash(String password) {
@@ -65,52 +67,53 @@ final class Passwords {
         Optional<Account> account = accounts.find(name);
         boolean isKnown =
                 account.filter(found -> Secrets.areEqual(device(found), device)).isPresent();
-        String source = isKnown ? "device " + name : network(address);
-        String key = source + " " + Tokens.hash(name);
-        if (!byName.tryAcquire(key)) {
-            throw tooMany();
-        }
-        if (!byAddress.tryAcquire(source)) {
-            byName.refund(key);
-            throw tooMany();
-        }
+        String source = isKnown ? "device " + name : SignInLimit.network(address);
         String hash = account.map(Account::hash).orElse(DECOY);
-        String digest = Tokens.hash(hash + password);
-        boolean isRight = Secrets.areEqual(digest, verified.getOrDefault(name, ""))
-                || (isKnown ? matches(hash, password) : matchesInTurn(hash, password));
-        if (!isRight || account.isEmpty()) {
+        Optional<Outcome> outcome;
+        try {
+            outcome = limit.attempt(source, name, () -> check(name, hash, password, isKnown));
+        } catch (LimitExceededException e) {
+            throw new ApiException(429, "too many failed sign-ins; try again in a minute");
+        }
+        if (outcome.equals(Optional.of(Outcome.NOT_CHECKED))) {
+            throw new ApiException(429, "too many sign-ins are in flight; try again in a minute");
+        } else if (outcome.isEmpty() || account.isEmpty()) {
             throw new ApiException(401, "bad user name or password");
         }
-        verified.keySet().removeIf(other -> accounts.find(other).isEmpty());
-        verified.put(name, digest);
-        byName.refund(key);
-        byAddress.refund(source);
         return account.get();
     }
 
-    private boolean matchesInTurn(String hash, String password) {
-        if (hashing.getQueueLength() >= MAX_WAITING) {
-            throw tooMany();
+    /** Empty if the password is wrong. */
+    private Optional<Outcome> check(String name, String hash, String password, boolean isKnown) {
+        if (isKnown || isVerified(name, hash, password)) {
+            return compare(name, hash, password);
+        } else if (hashing.getQueueLength() >= MAX_WAITING) {
+            // a guess that was compared with the digest must count, or a full queue would allow any number of them
+            return verified.containsKey(name) ? Optional.empty() : Optional.of(Outcome.NOT_CHECKED);
         }
         hashing.acquireUninterruptibly();
         try {
-            return matches(hash, password);
+            return compare(name, hash, password);
         } finally {
             hashing.release();
         }
     }
 
+    private Optional<Outcome> compare(String name, String hash, String password) {
+        if (!isVerified(name, hash, password) && !matches(hash, password)) {
+            return Optional.empty();
+        }
+        verified.keySet().removeIf(other -> accounts.find(other).isEmpty());
+        verified.put(name, Tokens.hash(hash + password));
+        return Optional.of(Outcome.CORRECT);
+    }
+
+    private boolean isVerified(String name, String hash, String password) {
+        return Secrets.areEqual(Tokens.hash(hash + password), verified.getOrDefault(name, ""));
+    }
+
     private static boolean matches(String hash, String password) {
         byte[] bytes = password.getBytes(UTF_8);
         return bytes.length <= MAX_BYTES && HashKind.BCRYPT.isOf(hash, bytes);
-    }
-
-    /** One IPv6 host has a whole /64. The HTTP server writes all eight groups. */
-    private static String network(String address) {
-        return address.replaceFirst("(:\\p{XDigit}+){4}(%.*|])?$", "");
-    }
-
-    private static ApiException tooMany() {
-        return new ApiException(429, "too many failed sign-ins; try again in a minute");
     }
 }

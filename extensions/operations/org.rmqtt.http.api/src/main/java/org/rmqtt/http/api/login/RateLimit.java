@@ -33,8 +33,4 @@ final class RateLimit {
         }
         return true;
     }
-
-    synchronized void refund(String key) {
-        fullAt.computeIfPresent(key, (same, time) -> time - intervalNanos);
-    }
 }

@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Scope;
+import org.rmqtt.support.login.SignInLimit;
 
 class PasswordsTest {
     private static final String RIGHT = "é".repeat(36);
@@ -41,7 +48,7 @@ class PasswordsTest {
 
     @Test
     void aStrangerIsStoppedAndLocksNobodyOut() {
-        for (int i = 0; i < Passwords.ATTEMPTS_PER_NAME; i++) {
+        for (int i = 0; i < SignInLimit.FAILURES_PER_NAME; i++) {
             assertThat(status("ada", WRONG, "[2001:db8:0:1:0:0:0:" + i + "]", "guess" + i))
                     .isEqualTo(401);
         }
@@ -57,20 +64,38 @@ class PasswordsTest {
 
     @Test
     void oneAddressCannotTryManyNamesAndAKnownBrowserIsLimitedToo() {
-        for (int i = 0; i < Passwords.ATTEMPTS_PER_ADDRESS; i++) {
+        for (int i = 0; i < SignInLimit.FAILURES_PER_SOURCE; i++) {
             assertThat(status("name" + i, WRONG, "192.0.2.1", "")).isEqualTo(401);
         }
         assertThat(status("ada", RIGHT, "192.0.2.1", "")).isEqualTo(429);
 
-        for (int i = 0; i < Passwords.ATTEMPTS_PER_NAME; i++) {
+        for (int i = 0; i < SignInLimit.FAILURES_PER_NAME; i++) {
             assertThat(status("ada", WRONG, "192.0.2.1", Passwords.device(ADA))).isEqualTo(401);
         }
         assertThat(status("ada", RIGHT, "192.0.2.2", Passwords.device(ADA))).isEqualTo(429);
     }
 
     @Test
+    void simultaneousCorrectSignInsAllSucceed() throws Exception {
+        int count = 3 * SignInLimit.FAILURES_PER_NAME;
+        CyclicBarrier start = new CyclicBarrier(count);
+        Callable<Integer> signIn = () -> {
+            start.await();
+            return status("ada", RIGHT, "192.0.2.1", "");
+        };
+        ExecutorService threads = Executors.newFixedThreadPool(count);
+        try {
+            for (Future<Integer> status : threads.invokeAll(Collections.nCopies(count, signIn))) {
+                assertThat(status.get()).isEqualTo(200);
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
     void successesAreNotLimitedAndEndWithThePassword() {
-        for (int i = 0; i < 2 * Passwords.ATTEMPTS_PER_ADDRESS; i++) {
+        for (int i = 0; i < 2 * SignInLimit.FAILURES_PER_SOURCE; i++) {
             assertThat(status("ada", RIGHT, "192.0.2.1", "")).isEqualTo(200);
         }
 
