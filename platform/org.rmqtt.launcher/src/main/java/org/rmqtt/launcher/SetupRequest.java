@@ -14,8 +14,7 @@ import picocli.CommandLine.ParseResult;
  * @param arguments the command, each option as {@code --name=value}, {@code --}, and the positional parameters
  */
 record SetupRequest(List<String> arguments) implements ToolRequest {
-    private static final List<String> CERT_BUNDLES = List.of("org.rmqtt.api-", "org.rmqtt.support-");
-    private static final List<String> PASSWORD_BUNDLES = List.of(
+    private static final List<String> BUNDLES = List.of(
             "org.rmqtt.auth.file-",
             "org.rmqtt.api-",
             "org.rmqtt.support-",
@@ -40,8 +39,7 @@ record SetupRequest(List<String> arguments) implements ToolRequest {
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
-        BundleClasses classes =
-                new BundleClasses(arguments.get(0).startsWith("cert") ? CERT_BUNDLES : PASSWORD_BUNDLES);
+        BundleClasses classes = new BundleClasses(BUNDLES);
         classes.read("tools.jar");
         return classes.run("org.rmqtt.tools.SetupTool", arguments, out, err);
     }

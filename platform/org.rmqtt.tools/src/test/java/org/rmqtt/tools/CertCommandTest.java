@@ -9,19 +9,31 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.tls.CaBundle;
 import org.rmqtt.tools.init.Installer;
 import org.rmqtt.tools.init.Setup;
 import org.rmqtt.tools.x509.Pem;
@@ -146,7 +158,7 @@ class CertCommandTest {
     @Test
     void aCsrProvidesOnlyItsKey() throws Exception {
         init();
-        for (String name : List.of("ec", "rsa", "ed25519")) {
+        for (String name : List.of("ec", "rsa", "p384")) {
             csr(name);
             cert(0, "issue DIR device " + name + " --csr DIR/" + name + ".csr");
             X509Certificate issued = certificate("certs/" + name + ".pem");
@@ -157,6 +169,65 @@ class CertCommandTest {
         cert(0, "revoke DIR ec");
         assertThat(cert(2, "renew DIR rsa --csr DIR/ec.csr")).contains("the key of a revoked certificate");
         assertThat(cert(2, "renew DIR server --csr DIR/rsa.csr")).contains("server.key exists");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "p521, refuse client certificates with P-521 keys",
+        "ed25519, refuse client certificates with Ed25519 keys",
+        "secp256k1, the key type 1.3.132.0.10 is not supported",
+        "pss, the key type 1.2.840.113549.1.1.10 is not supported",
+        "exponent, a public exponent that listeners refuse"
+    })
+    void noDeviceGetsACertificateThatAListenerRefuses(String kind, String problem) throws Exception {
+        init();
+        csr(kind);
+
+        assertThat(cert(2, "issue DIR device a --csr DIR/" + kind + ".csr")).contains(problem);
+        assertThat(root.resolve("issued")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"p521", "ed25519"})
+    void aServerMayHaveAKeyThatADeviceMayNot(String kind) throws Exception {
+        init();
+        csr(kind);
+
+        cert(0, "issue DIR server edge --csr DIR/" + kind + ".csr");
+    }
+
+    /** The first {@code init} wrote a P-256 CA with keytool, and no CRL. */
+    @Test
+    void usesTheP256CaOfAnEarlierRelease() throws Exception {
+        init();
+        Files.delete(root.resolve("crl.pem"));
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(256);
+        KeyPair keys = generator.generateKeyPair();
+        X500Principal name = new X500Principal("CN=RMQTT local CA");
+        X509Certificate current = certificate("ca.pem");
+        X509Certificate ca = new JcaX509CertificateConverter()
+                .getCertificate(new JcaX509v3CertificateBuilder(
+                                name,
+                                BigInteger.ONE,
+                                current.getNotBefore(),
+                                current.getNotAfter(),
+                                name,
+                                keys.getPublic())
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                        .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate())));
+        Files.writeString(root.resolve("ca.pem"), Pem.of(ca));
+        Files.writeString(root.resolve("ca.key"), Pem.of(keys.getPrivate()));
+
+        cert(0, "issue DIR device pump");
+        cert(0, "renew DIR pump");
+        cert(0, "revoke DIR pump");
+
+        X509Certificate device = certificate("certs/pump.pem");
+        assertThat(new CaBundle(List.of(ca)).validate(List.of(device), Instant.now(), "client"))
+                .containsExactly(device, ca);
+        assertThat(device.getPublicKey().getAlgorithm()).isEqualTo("EC");
+        assertThat(cert(0, "list DIR")).containsPattern("pump +device +revoked");
     }
 
     @Test
@@ -176,7 +247,7 @@ class CertCommandTest {
         assertThat(cert(2, "issue DIR device a,CN=admin")).contains("is not a user name");
         assertThat(cert(2, "issue DIR node plugins")).contains("reserved");
         assertThat(cert(2, "issue DIR device a --days soon")).contains("--days");
-        assertThat(cert(2, "issue DIR device a --ca-key DIR/server.key")).contains("is not the key of");
+        assertThat(cert(2, "issue DIR device a --ca-key DIR/server.key")).contains("does not match the certificate");
         assertThat(cert(2, "revoke DIR nobody")).contains("no certificate is named nobody");
         assertThat(cert(2, "listen DIR --addr 8884")).contains("--addr");
         assertThat(cert(2, "list DIR/plugins")).contains("has no ca.pem");

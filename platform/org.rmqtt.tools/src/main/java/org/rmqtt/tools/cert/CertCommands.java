@@ -89,7 +89,7 @@ public final class CertCommands implements Closeable {
         if (options.csr().isPresent()) {
             key = requestedKey(options.csr().get(), file);
         } else {
-            KeyPair keys = LocalCa.newKeys();
+            KeyPair keys = ca.newKeys();
             key = keys.getPublic();
             files.put(CaDirectory.keyFile(file), Pem.of(keys.getPrivate()));
         }
@@ -136,7 +136,7 @@ public final class CertCommands implements Closeable {
 
     /** A certificate without hosts is that of a device. */
     private Issued sign(String name, List<String> hosts, PublicKey key, CertOptions options)
-            throws GeneralSecurityException {
+            throws IOException, GeneralSecurityException {
         if (hosts.isEmpty()) {
             require(options.hosts().isEmpty(), "--host does not apply to a device");
             return new Issued(name, ca.issueDevice(name, key, options.days()));

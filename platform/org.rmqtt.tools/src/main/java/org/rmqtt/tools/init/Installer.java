@@ -76,7 +76,7 @@ public final class Installer {
             throws IOException {
         try {
             LocalCa ca = LocalCa.create();
-            KeyPair keys = LocalCa.newKeys();
+            KeyPair keys = ca.newKeys();
             shared.put("ca.pem", Pem.of(ca.certificate()));
             shared.put("crl.pem", Pem.of(ca.emptyCrl()));
             List.of("ca.pem", "crl.pem").forEach(name -> files.put(directory.resolve(name), shared.get(name)));

@@ -5,28 +5,44 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAKey;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.CRLNumber;
+import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.cert.X509v2CRLBuilder;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.rmqtt.api.tls.KeyMaterial;
 
-/** A root CA (RFC 5280). It uses RSA 2048 with SHA-256, because many devices support nothing else. */
+/**
+ * A root CA (RFC 5280). A new one uses RSA 2048 with SHA-256, because many devices support nothing else. Those of earlier releases may
+ * use P-256.
+ */
 public final class LocalCa {
     /** Apple's clients reject a server certificate that is valid for more than 825 days, including the backdating. */
     public static final int DEFAULT_DAYS = 820;
@@ -37,25 +53,28 @@ public final class LocalCa {
     /** For devices whose clock is behind. */
     private static final Duration BACKDATING = Duration.ofDays(1);
 
-    private static final byte[] SHA256_WITH_RSA = Der.sequence(Der.oid("1.2.840.113549.1.1.11"), Der.nullValue());
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final X509Certificate certificate;
     private final PrivateKey key;
+    private final KeyKind kind;
 
     private LocalCa(X509Certificate certificate, PrivateKey key) {
         this.certificate = certificate;
         this.key = key;
+        kind = KeyKind.of(certificate.getPublicKey());
     }
 
     /** A new CA. */
-    public static LocalCa create() throws GeneralSecurityException {
-        KeyPair keys = newKeys();
-        X500Principal name = new X500Principal("CN=RMQTT local CA");
-        Instant start = Instant.now().minus(BACKDATING);
-        byte[] content = certificateContent(
-                name, start, start.plus(Duration.ofDays(CA_DAYS)), name, keys.getPublic(), Extensions.ofCa());
-        return new LocalCa(Pem.parseCertificate(sign(content, keys.getPrivate())), keys.getPrivate());
+    public static LocalCa create() throws GeneralSecurityException, IOException {
+        KeyPair keys = KeyKind.RSA.generate();
+        X500Name name = encoded(new X500Principal("CN=RMQTT local CA"));
+        Instant end = Instant.now().minus(BACKDATING).plus(Duration.ofDays(CA_DAYS));
+        X509v3CertificateBuilder builder = builder(name, end, name, keys.getPublic(), Extensions.ofCa());
+        return new LocalCa(
+                Pem.parseCertificate(
+                        builder.build(signer(KeyKind.RSA, keys.getPrivate())).getEncoded()),
+                keys.getPrivate());
     }
 
     /**
@@ -65,29 +84,22 @@ public final class LocalCa {
      */
     public static LocalCa read(Path certificateFile, Path keyFile) throws IOException {
         X509Certificate certificate = Pem.readCertificate(certificateFile);
-        PrivateKey key = Pem.readRsaKey(keyFile);
-        if (!(certificate.getPublicKey() instanceof RSAKey publicKey
-                && publicKey.getModulus().equals(((RSAKey) key).getModulus()))) {
-            throw new IllegalArgumentException(keyFile + " is not the key of " + certificateFile);
+        KeyMaterial pair = KeyMaterial.read(certificateFile, keyFile, "");
+        if (!pair.chain().get(0).equals(certificate)) {
+            throw new IllegalArgumentException(
+                    keyFile + " is not the key of the first certificate in " + certificateFile);
         }
-        LocalCa ca = new LocalCa(certificate, key);
+        LocalCa ca = new LocalCa(certificate, pair.key());
         if (ca.expiry().isBefore(Instant.now())) {
             throw new IllegalArgumentException("the CA in " + certificateFile + " expired at " + ca.expiry());
         }
         return ca;
     }
 
-    /** A key pair for a server or a device. */
-    public static KeyPair newKeys() throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-        generator.initialize(2048);
-        return generator.generateKeyPair();
-    }
-
     /** Whether a certificate is for a TLS client. */
     public static boolean isForDevice(X509Certificate issued) throws CertificateParsingException {
         List<String> usages = issued.getExtendedKeyUsage();
-        return usages != null && usages.contains(Extensions.CLIENT_AUTH);
+        return usages != null && usages.contains(KeyPurposeId.id_kp_clientAuth.getId());
     }
 
     /** The CA's own certificate. */
@@ -100,62 +112,66 @@ public final class LocalCa {
         return key;
     }
 
+    /** A key pair for a server or a device. The devices of a P-256 CA may support no other algorithm. */
+    public KeyPair newKeys() throws GeneralSecurityException {
+        return (kind == KeyKind.P256 ? KeyKind.P256 : KeyKind.RSA).generate();
+    }
+
     /** A certificate that only a server can use, for these host names and addresses. */
     public X509Certificate issueServer(List<String> hosts, PublicKey publicKey, int days)
-            throws GeneralSecurityException {
-        return issue(new X500Principal("CN=RMQTT broker"), publicKey, days, Extensions.ofServer(hosts));
+            throws GeneralSecurityException, IOException {
+        KeyKind.requireForServer(publicKey);
+        return issue(encoded(new X500Principal("CN=RMQTT broker")), publicKey, days, Extensions.ofServer(hosts));
     }
 
-    /** A certificate that only a client can use. The name must have none of the special characters of RFC 2253. */
-    public X509Certificate issueDevice(String name, PublicKey publicKey, int days) throws GeneralSecurityException {
-        return issue(new X500Principal("CN=" + name), publicKey, days, Extensions.ofDevice());
+    /** A certificate that only a client can use, with exactly this common name. */
+    public X509Certificate issueDevice(String name, PublicKey publicKey, int days)
+            throws GeneralSecurityException, IOException {
+        KeyKind.requireForDevice(publicKey);
+        X500Name subject = new X500Name(new RDN[] {new RDN(BCStyle.CN, new DERUTF8String(name))});
+        return issue(subject, publicKey, days, Extensions.ofDevice());
     }
 
-    private X509Certificate issue(X500Principal subject, PublicKey publicKey, int days, List<byte[]> profile)
-            throws GeneralSecurityException {
+    private X509Certificate issue(X500Name subject, PublicKey publicKey, int days, List<Extension> profile)
+            throws GeneralSecurityException, IOException {
         Instant now = Instant.now();
-        Instant start = now.minus(BACKDATING);
-        Instant end = now.plus(Duration.ofDays(days));
-        List<byte[]> extensions = new ArrayList<>(profile);
-        extensions.add(Extensions.authorityKeyId(certificate.getPublicKey()));
-        byte[] content = certificateContent(
-                certificate.getSubjectX500Principal(),
-                start,
-                Collections.min(List.of(end, expiry())),
-                subject,
-                publicKey,
-                extensions);
-        return Pem.parseCertificate(sign(content, key));
+        Instant start = certificate.getNotBefore().toInstant();
+        if (now.isBefore(start)) {
+            throw new IllegalArgumentException(
+                    "the CA is not valid before " + start + ", but the time is " + now + "; check the clock");
+        }
+        Instant end = Collections.min(List.of(now.plus(Duration.ofDays(days)), expiry()));
+        return Pem.parseCertificate(
+                builder(encoded(certificate.getSubjectX500Principal()), end, subject, publicKey, profile)
+                        .addExtension(Extensions.authorityKeyId(certificate))
+                        .build(signer(kind, key))
+                        .getEncoded());
     }
 
-    private static byte[] certificateContent(
-            X500Principal issuer,
-            Instant start,
-            Instant end,
-            X500Principal subject,
-            PublicKey publicKey,
-            List<byte[]> profile)
-            throws GeneralSecurityException {
-        List<byte[]> extensions = new ArrayList<>(profile);
-        extensions.add(Extensions.subjectKeyId(publicKey));
-        return Der.sequence(
-                Der.explicit(0, Der.integer(BigInteger.TWO)),
-                Der.integer(new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS - 1)),
-                SHA256_WITH_RSA,
-                issuer.getEncoded(),
-                Der.sequence(Der.time(start), Der.time(end)),
-                subject.getEncoded(),
-                publicKey.getEncoded(),
-                Der.explicit(3, Der.sequence(extensions)));
+    private static X509v3CertificateBuilder builder(
+            X500Name issuer, Instant end, X500Name subject, PublicKey publicKey, List<Extension> profile)
+            throws GeneralSecurityException, IOException {
+        BigInteger serial = new BigInteger(SERIAL_BITS, RANDOM).setBit(SERIAL_BITS - 1);
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                issuer, serial, Date.from(Instant.now().minus(BACKDATING)), Date.from(end), subject, publicKey);
+        for (Extension extension : profile) {
+            builder.addExtension(extension);
+        }
+        return builder.addExtension(Extensions.subjectKeyId(publicKey));
+    }
+
+    /** Keeps the string types of a name, because small TLS libraries compare names byte by byte. */
+    private static X500Name encoded(X500Principal name) {
+        return X500Name.getInstance(name.getEncoded());
     }
 
     /** The first CRL, which revokes nothing. */
-    public X509CRL emptyCrl() throws GeneralSecurityException {
+    public X509CRL emptyCrl() throws GeneralSecurityException, IOException {
         return crl(BigInteger.ONE, Map.of());
     }
 
     /** The successor of a CRL, with these serial numbers added. */
-    public X509CRL revoke(X509CRL previous, List<BigInteger> serials) throws GeneralSecurityException {
+    public X509CRL revoke(X509CRL previous, List<BigInteger> serials) throws GeneralSecurityException, IOException {
         Map<BigInteger, Instant> revoked = new TreeMap<>();
         serials.forEach(serial -> revoked.put(serial, Instant.now()));
         for (X509CRLEntry entry :
@@ -166,31 +182,25 @@ public final class LocalCa {
     }
 
     /** It is valid as long as the CA, since nothing would reissue it periodically. */
-    private X509CRL crl(BigInteger number, Map<BigInteger, Instant> revoked) throws GeneralSecurityException {
-        List<byte[]> fields = new ArrayList<>(List.of(
-                Der.integer(BigInteger.ONE),
-                SHA256_WITH_RSA,
-                certificate.getSubjectX500Principal().getEncoded(),
-                Der.time(Instant.now()),
-                Der.time(expiry())));
-        if (!revoked.isEmpty()) {
-            fields.add(Der.sequence(revoked.entrySet().stream()
-                    .map(each -> Der.sequence(Der.integer(each.getKey()), Der.time(each.getValue())))
-                    .toList()));
-        }
-        fields.add(Der.explicit(
-                0, Der.sequence(Extensions.authorityKeyId(certificate.getPublicKey()), Extensions.crlNumber(number))));
-        return Pem.parseCrl(sign(Der.sequence(fields), key));
+    private X509CRL crl(BigInteger number, Map<BigInteger, Instant> revoked)
+            throws GeneralSecurityException, IOException {
+        X509v2CRLBuilder builder = new JcaX509v2CRLBuilder(certificate, Date.from(Instant.now()))
+                .setNextUpdate(certificate.getNotAfter())
+                .addExtension(Extensions.authorityKeyId(certificate))
+                .addExtension(Extension.cRLNumber, false, new CRLNumber(number));
+        revoked.forEach((serial, time) -> builder.addCRLEntry(serial, Date.from(time), CRLReason.unspecified));
+        return Pem.parseCrl(builder.build(signer(kind, key)).getEncoded());
     }
 
     private Instant expiry() {
         return certificate.getNotAfter().toInstant();
     }
 
-    private static byte[] sign(byte[] content, PrivateKey key) throws GeneralSecurityException {
-        Signature signer = Signature.getInstance("SHA256withRSA");
-        signer.initSign(key);
-        signer.update(content);
-        return Der.sequence(content, SHA256_WITH_RSA, Der.bits(0, signer.sign()));
+    private static ContentSigner signer(KeyKind kind, PrivateKey key) throws GeneralSecurityException {
+        try {
+            return new JcaContentSignerBuilder(kind.signature()).build(key);
+        } catch (OperatorCreationException e) {
+            throw new GeneralSecurityException(e.getMessage(), e);
+        }
     }
 }

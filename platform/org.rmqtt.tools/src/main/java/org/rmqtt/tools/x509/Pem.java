@@ -8,12 +8,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,11 +54,6 @@ public final class Pem {
         return read(file, "X509 CRL", "a CRL", Pem::parseCrl);
     }
 
-    static PrivateKey readRsaKey(Path file) throws IOException {
-        return read(file, "PRIVATE KEY", "an unencrypted RSA key in PKCS#8 format", der -> KeyFactory.getInstance("RSA")
-                .generatePrivate(new PKCS8EncodedKeySpec(der)));
-    }
-
     static X509Certificate parseCertificate(byte[] der) throws GeneralSecurityException {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
@@ -71,7 +64,7 @@ public final class Pem {
     }
 
     interface Parser<T> {
-        T parse(byte[] der) throws GeneralSecurityException;
+        T parse(byte[] der) throws GeneralSecurityException, IOException;
     }
 
     /** Parses the first block whose label matches a regular expression, or else the whole file as DER. */
@@ -84,7 +77,7 @@ public final class Pem {
                 .matcher(FileText.of(content).text());
         try {
             return parser.parse(block.find() ? Base64.getMimeDecoder().decode(block.group(1)) : content);
-        } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (GeneralSecurityException | IOException | RuntimeException e) {
             throw new IllegalArgumentException(file + " is not " + expected, e);
         }
     }

@@ -1,2 +1,2 @@
-/** Writes the certificates and CRLs of a small CA. The JDK can parse and verify them, but has no API that creates them. */
+/** Creates the certificates and CRLs of a small CA. Bouncy Castle encodes them, and the JDK signs them. */
 package org.rmqtt.tools.x509;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigInteger;
-import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
@@ -25,9 +24,9 @@ class LocalCaTest {
     private static PublicKey key;
 
     @BeforeAll
-    static void create() throws GeneralSecurityException {
+    static void create() throws Exception {
         ca = LocalCa.create();
-        key = LocalCa.newKeys().getPublic();
+        key = ca.newKeys().getPublic();
     }
 
     @Test
