@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.tls.CaBundle;
+import org.rmqtt.api.tls.SubjectNames;
 import org.rmqtt.tools.init.Installer;
 import org.rmqtt.tools.init.Setup;
 import org.rmqtt.tools.x509.Pem;
@@ -230,6 +231,40 @@ class CertCommandTest {
         assertThat(cert(0, "list DIR")).containsPattern("pump +device +revoked");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "00:1A:2B:3C:4D:5E, 00%3A1A%3A2B%3A3C%3A4D%3A5E.pem",
+        "Kühlraum, K%C3%BChlraum.pem",
+        "pump_7.a@b-c, pump_7.a@b-c.pem"
+    })
+    void aListenerReadsTheNameOfADeviceAsItWasTyped(String name, String file) throws Exception {
+        init();
+        csr("ec");
+
+        cert(0, "issue DIR device " + name + " --csr DIR/ec.csr");
+        cert(0, "renew DIR " + name);
+        cert(0, "revoke DIR " + name);
+
+        assertThat(SubjectNames.commonName(certificate("certs/" + file).getSubjectX500Principal()))
+                .isEqualTo(name);
+        assertThat(cert(0, "list DIR").lines().filter(row -> row.startsWith(name + " ")))
+                .hasSize(2)
+                .allMatch(row -> row.contains("revoked"));
+    }
+
+    @Test
+    void longNamesThatDifferAtTheEndGetTheirOwnFiles() throws Exception {
+        init();
+        csr("ec");
+        String prefix = "泵".repeat(63);
+
+        cert(0, "issue DIR device " + prefix + "1 --csr DIR/ec.csr");
+        cert(0, "issue DIR device " + prefix + "2 --csr DIR/ec.csr");
+
+        assertThat(cert(0, "list DIR")).contains(prefix + "1", prefix + "2");
+        assertThat(cert(2, "issue DIR device " + prefix + "12")).contains("up to 64");
+    }
+
     @Test
     void refusesBadInputAndIssuesNothing() throws Exception {
         init();
@@ -245,6 +280,10 @@ class CertCommandTest {
         assertThat(cert(2, "issue DIR device admin")).contains("admin is a user in");
         assertThat(cert(2, "issue DIR device ../a")).contains("is not a user name");
         assertThat(cert(2, "issue DIR device a,CN=admin")).contains("is not a user name");
+        for (String name : List.of("a/#", "a+", "a%3A", "a\n", "a" + Character.toString(0x202E))) {
+            assertThat(cert(2, "issue DIR device " + name)).contains("is not a user name");
+        }
+        assertThat(cert(2, "issue DIR device K" + Character.toString(0xFFFD))).contains("LC_ALL=C.UTF-8");
         assertThat(cert(2, "issue DIR node plugins")).contains("reserved");
         assertThat(cert(2, "issue DIR device a --days soon")).contains("--days");
         assertThat(cert(2, "issue DIR device a --ca-key DIR/server.key")).contains("does not match the certificate");

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.rmqtt.api.tls.SubjectNames;
 import org.rmqtt.tools.init.PrivateFiles;
 import org.rmqtt.tools.x509.LocalCa;
 import org.rmqtt.tools.x509.Pem;
@@ -70,7 +71,7 @@ final class CaDirectory {
                 return home.resolve(SERVER_FILE);
             }
         }
-        return root.resolve(CERTS).resolve(name + ".pem");
+        return root.resolve(CERTS).resolve(DeviceNames.fileName(name) + ".pem");
     }
 
     static Path keyFile(Path certificateFile) {
@@ -79,7 +80,7 @@ final class CaDirectory {
     }
 
     Path archiveFile(Issued issued) {
-        return root.resolve(ISSUED).resolve(issued.name()).resolve(issued.serial() + ".pem");
+        return root.resolve(ISSUED).resolve(DeviceNames.fileName(issued.name())).resolve(issued.serial() + ".pem");
     }
 
     private String nameOf(Path home) {
@@ -103,7 +104,7 @@ final class CaDirectory {
         for (Path directory : children(root.resolve(ISSUED))) {
             for (Path file : children(directory)) {
                 if (file.toString().endsWith(".pem")) {
-                    found.add(new Issued(directory.getFileName().toString(), Pem.readCertificate(file)));
+                    found.add(archived(directory.getFileName().toString(), Pem.readCertificate(file)));
                 }
             }
         }
@@ -112,6 +113,13 @@ final class CaDirectory {
                 .sorted(Comparator.comparing(Issued::name)
                         .thenComparing(each -> each.certificate().getNotBefore().toInstant()))
                 .toList();
+    }
+
+    /** The directory of a device may have an encoded or shortened name. */
+    private static Issued archived(String directory, X509Certificate certificate) {
+        String commonName = SubjectNames.commonName(certificate.getSubjectX500Principal());
+        Issued issued = new Issued(directory, certificate);
+        return issued.isDevice() && commonName != null ? new Issued(commonName, certificate) : issued;
     }
 
     private boolean isOwn(Issued issued) {

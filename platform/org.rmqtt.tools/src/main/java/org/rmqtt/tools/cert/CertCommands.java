@@ -49,9 +49,7 @@ public final class CertCommands implements Closeable {
 
     /** Issues a client certificate whose common name is the device's user name. */
     public void issueDevice(String name, CertOptions options) throws IOException, GeneralSecurityException {
-        require(
-                name.matches(Setup.USER),
-                name + " is not a user name: expected up to 64 letters, digits and the characters _.@-");
+        DeviceNames.require(name);
         for (Path home : directory.homes()) {
             require(
                     !new NodeSettings(home).hasPasswordUser(name),

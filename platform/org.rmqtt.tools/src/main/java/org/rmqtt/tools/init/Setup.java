@@ -27,12 +27,10 @@ public record Setup(
         Optional<String> acmeUrl) {
     private static final String HOST = "[A-Za-z0-9][A-Za-z0-9.-]{0,252}|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}";
     private static final String DNS_NAME = "([A-Za-z0-9][A-Za-z0-9-]*\\.)*[A-Za-z][A-Za-z0-9-]*";
+    private static final String USER = "\\w[\\w.@-]{0,63}";
 
     /** The file to which {@code rmqtt-acme} writes the certificate and its key. */
     public static final String ACME_FILE = "acme.pem";
-
-    /** What a user name may be. It is also safe as a file name and as a common name. */
-    public static final String USER = "\\w[\\w.@-]{0,63}";
 
     /** Checks the values. */
     public Setup {
