@@ -56,6 +56,7 @@ final class SetupCommands {
         add(cert, "list", "Lists the certificates.");
         CommandSpec renew = add(cert, "renew", "Replaces a certificate by a new one for the same key.");
         parameter(renew, "NAME", LISTED_NAME);
+        flag(renew, "--new-key", "Also replaces the private key by a new one.");
         CommandSpec revoke =
                 add(cert, "revoke", "Revokes all certificates of a name. The broker disconnects the device.");
         parameter(revoke, "NAME", LISTED_NAME);

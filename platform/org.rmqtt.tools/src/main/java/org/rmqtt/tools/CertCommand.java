@@ -23,7 +23,7 @@ record CertCommand(Arguments arguments) {
         try (CertCommands commands = new CertCommands(root, path("--ca-key").orElse(root.resolve("ca.key")), out)) {
             switch (command) {
                 case "issue" -> issue(commands, argument(1), argument(2));
-                case "renew" -> commands.renew(argument(1), certOptions());
+                case "renew" -> commands.renew(argument(1), certOptions(), arguments.has("--new-key"));
                 case "revoke" -> commands.revoke(argument(1));
                 default -> commands.listen(arguments.value("--addr", ADDRESS));
             }

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.tls.CaBundle;
+import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.SubjectNames;
 import org.rmqtt.tools.init.Installer;
 import org.rmqtt.tools.init.Setup;
@@ -300,7 +301,7 @@ class CertCommandTest {
         assertThat(root.resolve("b/rmqtt.toml")).content().contains("devices.client_crl = \"/srv/rmqtt/crl.pem\"");
         assertThat(cert(2, "listen DIR")).contains("already has listener.tls.devices");
 
-        assertThat(cert(0, "issue DIR node c")).contains("valid for mqtt, a, b, localhost, 127.0.0.1, c.");
+        assertThat(cert(0, "issue DIR node c")).contains("valid for mqtt, localhost, 127.0.0.1, c.");
         assertThat(cert(0, "renew DIR c --host d")).contains("127.0.0.1, c, d.");
         assertThat(cert(0, "issue DIR device pump")).contains("-p 9000").doesNotContain("cert listen");
         assertThat(cert(0, "revoke DIR pump")).contains("Copy crl.pem from " + root.resolve("b") + " to /srv/rmqtt");
@@ -308,6 +309,45 @@ class CertCommandTest {
             assertThat(Pem.readCrl(root.resolve(node + "/crl.pem")).isRevoked(certificate("certs/pump.pem")))
                     .isTrue();
         }
+    }
+
+    @Test
+    void aRetiredNodeIsRevokedAloneEvenIfItsDirectoryIsGone(@TempDir Path elsewhere) throws Exception {
+        install(root, Path.of("/srv/rmqtt"), "a", "b");
+        assertThat(certificate("a/server.pem").getPublicKey())
+                .isNotEqualTo(certificate("b/server.pem").getPublicKey());
+        Files.move(root.resolve("b"), elsewhere.resolve("b"));
+
+        cert(0, "revoke DIR b");
+
+        assertThat(cert(0, "list DIR")).containsPattern("a +server +valid.*\\Rb +server +revoked");
+        assertThat(cert(0, "renew DIR a")).contains("valid for mqtt, a, localhost, 127.0.0.1.");
+    }
+
+    @Test
+    void aSharedCertificateOfAnEarlierReleaseIsRevokedOnlyWhenNoOtherNodeUsesIt() throws Exception {
+        init();
+        for (String node : List.of("a", "b", "c")) {
+            Files.createDirectory(root.resolve(node));
+            for (String file : List.of("rmqtt.toml", "server.pem", "server.key")) {
+                Files.copy(root.resolve(file), root.resolve(node).resolve(file));
+            }
+        }
+        Files.delete(root.resolve("server.pem"));
+        X509Certificate shared = certificate("c/server.pem");
+
+        assertThat(cert(2, "revoke DIR c")).contains("would also revoke a, b,", "cert renew " + root + " b --new-key");
+        assertThat(cert(0, "list DIR")).doesNotContain("revoked");
+
+        cert(0, "renew DIR a --new-key");
+        cert(0, "renew DIR b");
+        assertThat(cert(0, "revoke DIR c")).contains("The private key of c is still used by b.");
+
+        KeyMaterial own = KeyMaterial.read(root.resolve("a/server.pem"), root.resolve("a/server.key"), "");
+        assertThat(own.chain().get(0).getPublicKey()).isNotEqualTo(shared.getPublicKey());
+        assertThat(Stream.of(shared, own.chain().get(0), certificate("b/server.pem"))
+                        .filter(Pem.readCrl(root.resolve("crl.pem"))::isRevoked))
+                .containsExactly(shared);
     }
 
     @Test

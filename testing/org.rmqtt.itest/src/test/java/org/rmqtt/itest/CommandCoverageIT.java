@@ -116,6 +116,7 @@ class CommandCoverageIT {
         run("cert", "", 2, "requires a subcommand");
         run("cert issue", "pki server edge" + options, 0, "valid for edge, mqtt");
         run("cert renew", "pki edge" + options, 0, "valid for edge, mqtt");
+        run("cert renew", "pki server --new-key", 0, "Its key is");
         run("cert revoke", "pki edge" + key, 0, "Revoked edge");
         run("cert list", "pki", 0, "revoked");
         run("cert listen", "pki --addr 127.0.0.1:8884" + key, 0, "listener.tls.devices");

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.rmqtt.api.tls.SubjectNames;
+import org.rmqtt.tools.init.Installer;
 import org.rmqtt.tools.init.PrivateFiles;
 import org.rmqtt.tools.x509.LocalCa;
 import org.rmqtt.tools.x509.Pem;
@@ -31,7 +32,7 @@ final class CaDirectory {
     private static final String SINGLE_NODE = "server";
 
     private static final String CERTS = "certs";
-    private static final String ISSUED = "issued";
+    private static final String ISSUED = Installer.ISSUED;
     static final Set<String> RESERVED = Set.of(SINGLE_NODE, CERTS, ISSUED, "plugins", "data");
 
     private final Path root;
@@ -80,7 +81,7 @@ final class CaDirectory {
     }
 
     Path archiveFile(Issued issued) {
-        return root.resolve(ISSUED).resolve(DeviceNames.fileName(issued.name())).resolve(issued.serial() + ".pem");
+        return Installer.archiveFile(root, DeviceNames.fileName(issued.name()), issued.certificate());
     }
 
     private String nameOf(Path home) {

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.rmqtt.support.lock.FolderLock;
 import org.rmqtt.tools.init.Setup;
@@ -64,11 +65,13 @@ public final class CertCommands implements Closeable {
         issue(nameOf(host), directory.certificateFile(nameOf(host)), List.of(host), options);
     }
 
-    /** Issues the server certificate of an added node, which also has the names by which clients reach the existing nodes. */
+    /** Issues the server certificate of an added node, which also has the names that all existing nodes have in common. */
     public void issueNode(String host, CertOptions options) throws IOException, GeneralSecurityException {
         Setup.requireHost(host);
-        List<String> hosts = new ArrayList<>();
-        directory.ofNodes().forEach(node -> hosts.addAll(node.hosts()));
+        List<Issued> nodes = directory.ofNodes();
+        List<String> hosts =
+                new ArrayList<>(nodes.isEmpty() ? List.of() : nodes.get(0).hosts());
+        nodes.forEach(node -> hosts.retainAll(node.hosts()));
         hosts.add(host);
         issue(nameOf(host), directory.root().resolve(nameOf(host)).resolve(CaDirectory.SERVER_FILE), hosts, options);
         directory.publish(directory.requireCrl(ca));
@@ -98,8 +101,10 @@ public final class CertCommands implements Closeable {
         report(issued, file);
     }
 
-    /** Replaces a certificate by a new one for the same key, or for that of a CSR. The old one stays valid. */
-    public void renew(String name, CertOptions options) throws IOException, GeneralSecurityException {
+    /** Replaces a certificate by a new one for the same key, a new key, or that of a CSR. The old one stays valid. */
+    public void renew(String name, CertOptions options, boolean hasNewKey)
+            throws IOException, GeneralSecurityException {
+        require(!hasNewKey || options.csr().isEmpty(), "--new-key and --csr exclude each other");
         requireKnown(name);
         List<Issued> unrevoked = unrevoked(name);
         require(!unrevoked.isEmpty(), name + " is revoked; issue a certificate with a new key");
@@ -107,12 +112,18 @@ public final class CertCommands implements Closeable {
         Issued old =
                 Files.exists(file) ? new Issued(name, Pem.readCertificate(file)) : unrevoked.get(unrevoked.size() - 1);
         require(unrevoked.contains(old), file + " is revoked, or this CA has not issued it for " + name);
+        Optional<KeyPair> newKeys = hasNewKey ? Optional.of(ca.newKeys()) : Optional.empty();
         PublicKey key = options.csr().isPresent()
                 ? requestedKey(options.csr().get(), file)
-                : old.certificate().getPublicKey();
+                : newKeys.map(KeyPair::getPublic).orElse(old.certificate().getPublicKey());
         Issued renewed = sign(name, old.isDevice() ? List.of() : old.hosts(), key, options);
         for (Issued each : List.of(old, renewed)) {
             directory.files().put(directory.archiveFile(each), Pem.of(each.certificate()));
+        }
+        if (newKeys.isPresent()) {
+            directory
+                    .files()
+                    .put(CaDirectory.keyFile(file), Pem.of(newKeys.get().getPrivate()));
         }
         directory.files().put(file, Pem.of(renewed.certificate()));
         report(renewed, file);
@@ -156,6 +167,8 @@ public final class CertCommands implements Closeable {
     /** Revokes all certificates of a name. Repeating it completes an interrupted run. */
     public void revoke(String name) throws IOException, GeneralSecurityException {
         List<Issued> issued = requireKnown(name);
+        SharedKeys shared = SharedKeys.of(name, unrevoked(name), directory);
+        shared.requireOwnCertificates();
         directory.publish(ca.revoke(
                 directory.requireCrl(ca),
                 issued.stream()
@@ -164,6 +177,7 @@ public final class CertCommands implements Closeable {
         issued.forEach(each -> out.println("Revoked " + name + ", serial " + each.serial()));
         out.println("Updated " + directory.root().resolve(CaDirectory.CRL));
         instructions.useCrl();
+        shared.warn(out);
     }
 
     /** Adds a listener for the CA's devices to the configuration of each node. */

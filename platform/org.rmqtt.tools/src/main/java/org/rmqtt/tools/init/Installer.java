@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,9 @@ import org.rmqtt.tools.x509.Pem;
 
 /** Writes the files of a {@link Setup}, and says how to use them. */
 public final class Installer {
+    /** The directory with a copy of each certificate. */
+    public static final String ISSUED = "issued";
+
     private static final Path SERVICE_DATA = Path.of("/var/lib/rmqtt/data");
 
     private final Setup setup;
@@ -49,15 +53,15 @@ public final class Installer {
         } finally {
             delete(temporary);
         }
-        if (setup.cert().isEmpty()) {
-            addCertificates(directory, files, shared);
-        }
         NodeFiles texts = new NodeFiles(setup);
         List<Path> homes = setup.nodes().isEmpty()
                 ? List.of(directory)
                 : setup.nodes().stream()
                         .map(node -> directory.resolve(node.replace(':', '_')))
                         .toList();
+        if (setup.cert().isEmpty()) {
+            addCertificates(directory, homes, files);
+        }
         List<Path> dataDirs = new ArrayList<>();
         for (int i = 0; i < homes.size(); i++) {
             Path home = homes.get(i);
@@ -71,25 +75,47 @@ public final class Installer {
         explain(directory, homes, out);
     }
 
-    /** Each node gets the CA's certificate and CRL, for a listener that accepts client certificates. */
-    private void addCertificates(Path directory, Map<Path, String> files, Map<String, String> shared)
-            throws IOException {
+    /**
+     * Each node gets its own key, so that it can be revoked alone. It also gets the CA's certificate and CRL, for a listener that accepts
+     * client certificates.
+     */
+    private void addCertificates(Path directory, List<Path> homes, Map<Path, String> files) throws IOException {
         try {
             LocalCa ca = LocalCa.create();
-            KeyPair keys = ca.newKeys();
-            shared.put("ca.pem", Pem.of(ca.certificate()));
-            shared.put("crl.pem", Pem.of(ca.emptyCrl()));
-            List.of("ca.pem", "crl.pem").forEach(name -> files.put(directory.resolve(name), shared.get(name)));
+            String crl = Pem.of(ca.emptyCrl());
+            for (Path each : Stream.concat(Stream.of(directory), homes.stream()).toList()) {
+                files.put(each.resolve("ca.pem"), Pem.of(ca.certificate()));
+                files.put(each.resolve("crl.pem"), crl);
+            }
             files.put(directory.resolve("ca.key"), Pem.of(ca.key()));
-            shared.put("server.pem", Pem.of(ca.issueServer(setup.names(), keys.getPublic(), LocalCa.DEFAULT_DAYS)));
-            shared.put("server.key", Pem.of(keys.getPrivate()));
-            if (setup.acmeUrl().isPresent()) {
-                // the listeners open with it, and the plug-in replaces it
-                shared.put(Setup.ACME_FILE, shared.get("server.pem") + shared.get("server.key"));
+            for (int i = 0; i < homes.size(); i++) {
+                Path home = homes.get(i);
+                KeyPair keys = ca.newKeys();
+                X509Certificate certificate = ca.issueServer(setup.names(i), keys.getPublic(), LocalCa.DEFAULT_DAYS);
+                files.put(home.resolve("server.pem"), Pem.of(certificate));
+                files.put(home.resolve("server.key"), Pem.of(keys.getPrivate()));
+                if (!setup.nodes().isEmpty()) {
+                    // a retired node can then be revoked after its directory is gone
+                    files.put(
+                            archiveFile(directory, directory.relativize(home).toString(), certificate),
+                            Pem.of(certificate));
+                }
+                if (setup.acmeUrl().isPresent()) {
+                    // the listeners open with it, and the plug-in replaces it
+                    files.put(home.resolve(Setup.ACME_FILE), Pem.of(certificate) + Pem.of(keys.getPrivate()));
+                }
             }
         } catch (GeneralSecurityException e) {
             throw new IOException("failed to issue the certificates: " + e, e);
         }
+    }
+
+    /** Where the CA in a directory stores its copy of a certificate. */
+    public static Path archiveFile(Path directory, String fileName, X509Certificate certificate) {
+        return directory
+                .resolve(ISSUED)
+                .resolve(fileName)
+                .resolve(certificate.getSerialNumber().toString(16) + ".pem");
     }
 
     private boolean isService() {
@@ -147,7 +173,7 @@ public final class Installer {
         explainStart(out);
         out.println("Publish a message. The password is shown only now:");
         // on port 8883, Mosquitto's clients trust the CAs of the system by default
-        out.println("  mosquitto_pub -h " + setup.names().get(0) + " -p 8883"
+        out.println("  mosquitto_pub -h " + setup.names(0).get(0) + " -p 8883"
                 + trusted.map(file -> " --cafile " + word(file)).orElse("") + " -u " + setup.user() + " -P " + password
                 + " -t hello -m hi -q 1");
     }

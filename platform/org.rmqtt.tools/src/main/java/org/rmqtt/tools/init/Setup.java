@@ -62,9 +62,9 @@ public record Setup(
         }
     }
 
-    /** The names for a new certificate. The first one is for clients. */
-    List<String> names() {
-        return Stream.of(hosts, nodes, List.of("localhost", "127.0.0.1"))
+    /** The names for the certificate of the node with this index. The first one is for clients. */
+    List<String> names(int node) {
+        return Stream.of(hosts, nodes.isEmpty() ? nodes : List.of(nodes.get(node)), List.of("localhost", "127.0.0.1"))
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
