@@ -197,7 +197,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "client_ca_certs",
             description = "Path of a PEM file with the CA certificates that may issue client certificates. If empty, "
-                    + "the listener's own certificate chain is used.",
+                    + "the listener's own certificate chain is used, which must not be from a public CA.",
             required = false)
     @Takes(change = NEW)
     String client__ca__certs() default "";

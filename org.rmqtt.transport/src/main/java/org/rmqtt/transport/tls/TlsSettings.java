@@ -31,12 +31,25 @@ public record TlsSettings(
         boolean collectDetails,
         Path ticketSecret,
         TlsAlgorithms algorithms) {
-    /** Reads who may issue the certificates of clients; nobody if they need none. */
+    /**
+     * Reads who may issue the certificates of clients; nobody if they need none.
+     *
+     * @throws IllegalArgumentException if that would be a public CA of the own chain
+     */
     public List<X509Certificate> trusted(KeyMaterial own) {
         if (!requireClient) {
             return List.of();
+        } else if (clientAuthorities != null) {
+            return KeyMaterial.authorities(clientAuthorities);
         }
-        return clientAuthorities == null ? own.chain() : KeyMaterial.authorities(clientAuthorities);
+        PublicChains.findPublic(own.chain()).ifPresent(found -> {
+            throw new IllegalArgumentException("cross_certificate requires client_ca_certs, because " + certificate
+                    + " has a certificate of the public CA "
+                    + found.getIssuerX500Principal().getName().replaceAll("\\p{Cc}", "?")
+                    + ". Without that key, the listener trusts its own chain, and so all customers of that CA."
+                    + " Set client_ca_certs to the CA of your clients");
+        });
+        return own.chain();
     }
 
     /** All files that are read. */
