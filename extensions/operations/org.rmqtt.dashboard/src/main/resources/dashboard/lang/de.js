@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "Der Knoten läuft",
   nodeServesPageUnreachable: "Der Knoten, der diese Seite ausliefert, ist nicht erreichbar.",
   oldestShown: "Die ältesten {0} von {1} werden angezeigt.",
-  persistedSessionsMessagesNode: "Die persistierten Sessions und Nachrichten von Knoten {0} sowie der Cluster-Zustand. Das Backup enthält Payloads und Secrets: Bewahren Sie es sicher auf.",
+  persistedSessionsMessagesNode: "Die Daten, die Konfiguration und die Plug-ins von Knoten {0}. Das Backup enthält Payloads, private Schlüssel und Secrets: Bewahren Sie es sicher auf.",
   rulesChangedSinceYou: "Die Regeln wurden seit Beginn Ihrer Bearbeitung geändert. Verwerfen Sie Ihre Änderungen und bearbeiten Sie die Regeln erneut.",
   topicRewritten: "Das Topic wird zu {0} umgeschrieben.",
   treeTruncatedMoreTopics: "Der Baum ist gekürzt: Es gibt weitere Topics.",

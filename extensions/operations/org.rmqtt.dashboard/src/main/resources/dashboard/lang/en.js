@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "The node is up",
   nodeServesPageUnreachable: "The node that serves this page is unreachable.",
   oldestShown: "The oldest {0} of {1} are shown.",
-  persistedSessionsMessagesNode: "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.",
+  persistedSessionsMessagesNode: "The data, configuration and plug-ins of node {0}. It contains payloads, private keys and secrets: store it securely.",
   rulesChangedSinceYou: "The rules have changed since you began editing. Discard your changes and edit again.",
   topicRewritten: "The topic is rewritten to {0}.",
   treeTruncatedMoreTopics: "The tree is truncated: more topics exist.",

@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "El nodo está activo",
   nodeServesPageUnreachable: "El nodo que sirve esta página está inaccesible.",
   oldestShown: "Se muestran los {0} más antiguos de {1}.",
-  persistedSessionsMessagesNode: "Las sesiones y los mensajes persistidos del nodo {0}, y el estado del clúster. Contiene payloads y secretos: guárdela en un lugar seguro.",
+  persistedSessionsMessagesNode: "Los datos, la configuración y los plugins del nodo {0}. Contiene payloads, claves privadas y secretos: guárdela en un lugar seguro.",
   rulesChangedSinceYou: "Las reglas han cambiado desde que empezó a editarlas. Descarte sus cambios y vuelva a editarlas.",
   topicRewritten: "El tema se reescribe como {0}.",
   treeTruncatedMoreTopics: "El árbol está truncado: hay más temas.",

@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "Le nœud est opérationnel",
   nodeServesPageUnreachable: "Le nœud qui sert cette page est injoignable.",
   oldestShown: "Les {0} plus anciennes sur {1} sont affichées.",
-  persistedSessionsMessagesNode: "Les sessions et messages persistés du nœud {0}, ainsi que l'état du cluster. La sauvegarde contient des payloads et des secrets : conservez-la en lieu sûr.",
+  persistedSessionsMessagesNode: "Les données, la configuration et les plug-ins du nœud {0}. La sauvegarde contient des payloads, des clés privées et des secrets : conservez-la en lieu sûr.",
   rulesChangedSinceYou: "Les règles ont changé depuis que vous avez commencé à les modifier. Abandonnez vos modifications et recommencez.",
   topicRewritten: "Le topic est réécrit en {0}.",
   treeTruncatedMoreTopics: "L'arborescence est tronquée : il existe d'autres topics.",

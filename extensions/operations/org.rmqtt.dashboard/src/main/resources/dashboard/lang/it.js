@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "Il nodo è attivo",
   nodeServesPageUnreachable: "Il nodo che serve questa pagina non è raggiungibile.",
   oldestShown: "Sono mostrati i {0} più vecchi su {1}.",
-  persistedSessionsMessagesNode: "Le sessioni e i messaggi persistenti del nodo {0} e lo stato del cluster. Il backup contiene payload e segreti: conservalo in modo sicuro.",
+  persistedSessionsMessagesNode: "I dati, la configurazione e i plug-in del nodo {0}. Il backup contiene payload, chiavi private e segreti: conservalo in modo sicuro.",
   rulesChangedSinceYou: "Le regole sono cambiate da quando hai iniziato a modificarle. Scarta le tue modifiche e ricomincia.",
   topicRewritten: "Il topic viene riscritto in {0}.",
   treeTruncatedMoreTopics: "L'albero è troncato: esistono altri topic.",

@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "O nó está ativo",
   nodeServesPageUnreachable: "O nó que serve esta página está inacessível.",
   oldestShown: "São exibidas as {0} mais antigas de {1}.",
-  persistedSessionsMessagesNode: "As sessões e mensagens persistidas do nó {0} e o estado do cluster. Contém payloads e segredos: guarde-o em local seguro.",
+  persistedSessionsMessagesNode: "Os dados, a configuração e os plug-ins do nó {0}. Contém payloads, chaves privadas e segredos: guarde-o em local seguro.",
   rulesChangedSinceYou: "As regras mudaram desde que você começou a editar. Descarte suas alterações e edite novamente.",
   topicRewritten: "O tópico é reescrito como {0}.",
   treeTruncatedMoreTopics: "A árvore está truncada: há mais tópicos.",

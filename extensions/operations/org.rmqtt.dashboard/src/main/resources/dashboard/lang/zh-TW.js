@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "節點運作中",
   nodeServesPageUnreachable: "無法連線至提供此頁面的節點。",
   oldestShown: "顯示 {1} 則中最早的 {0} 則。",
-  persistedSessionsMessagesNode: "節點 {0} 已持久化的工作階段與訊息，以及叢集狀態。內含酬載與密鑰，請妥善保管。",
+  persistedSessionsMessagesNode: "節點 {0} 的資料、設定與外掛。內含酬載、私鑰與其他密鑰，請妥善保管。",
   rulesChangedSinceYou: "規則在您開始編輯後已有變動。請捨棄您的變更並重新編輯。",
   topicRewritten: "主題會改寫為 {0}。",
   treeTruncatedMoreTopics: "主題樹已截斷：還有更多主題。",

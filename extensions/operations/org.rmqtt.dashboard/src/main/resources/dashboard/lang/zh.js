@@ -385,7 +385,7 @@ export const ui = {
   nodeUp: "节点运行中",
   nodeServesPageUnreachable: "本页所在的节点没有响应。",
   oldestShown: "显示 {1} 条中最早的 {0} 条。",
-  persistedSessionsMessagesNode: "节点 {0} 存储的会话、消息及其集群状态。其中含有消息内容和密钥，请妥善保管。",
+  persistedSessionsMessagesNode: "节点 {0} 的数据、配置和插件。其中含有消息内容、私钥和其他密钥，请妥善保管。",
   rulesChangedSinceYou: "开始编辑后规则已被修改。请放弃更改后重新编辑。",
   topicRewritten: "主题被重写为 {0}。",
   treeTruncatedMoreTopics: "主题树未显示全部内容。",

@@ -11,7 +11,7 @@ const offer = (title, text, path, name) =>
 export const downloads = () => [
   offer(
     "Backup",
-    "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.",
+    "The data, configuration and plug-ins of node {0}. It contains payloads, private keys and secrets: store it securely.",
     "/backup",
     `rmqtt-backup-node-${caller.node_id}.zip`,
   ),
