@@ -7,6 +7,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.rmqtt.support.backup.ArchiveWriter;
 import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.support.backup.FileTrees;
@@ -52,7 +54,7 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
         boolean isStream = file.equals(STANDARD_STREAM);
-        if (isStream && System.console() != null) {
+        if (isStream && Terminal.isAttached()) {
             throw new IOException(
                     "standard output is a terminal; redirect it to a file, and pass -T to docker compose");
         }
@@ -69,6 +71,13 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
         Path staging = dataDir.resolve(DataFiles.STAGING);
         try (Locks locks = new Locks()) {
             boolean isRunning = locks.lockDataDir(dataDir);
+            // after Ctrl-C, the snapshots would otherwise occupy the disk until the next backup
+            AtomicBoolean isLocked = new AtomicBoolean(true);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                if (isLocked.get()) {
+                    delete(staging, err);
+                }
+            }));
             try {
                 NodeLayout layout = layout(dataDir, isRunning);
                 if (isRunning) {
@@ -80,10 +89,19 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
                 String result = isStream ? stream(inventory, err) : write(inventory, err);
                 report(inventory, result, isStream ? err : out);
             } finally {
-                FileTrees.delete(staging);
+                delete(staging, err);
+                isLocked.set(false);
             }
         }
         return 0;
+    }
+
+    private static void delete(Path staging, PrintStream err) {
+        try {
+            FileTrees.delete(staging);
+        } catch (IOException | UncheckedIOException e) {
+            err.println("rmqttd: failed to delete " + staging + "; the next backup deletes it: " + Main.describe(e));
+        }
     }
 
     private void checkTarget(Path target, Path dataDir) throws IOException {

@@ -87,7 +87,7 @@ record RestoreRequest(CommandLineOptions node, String file, Role role, boolean i
 
     /** A zip file is read from its end. The copy lies on the node's volume, because a container's root is often read-only. */
     private Path spool(PrintStream err) throws IOException {
-        if (System.console() != null) {
+        if (Terminal.isAttached()) {
             throw new IOException("standard input is a terminal; redirect it from a file, and omit docker's option -t");
         }
         Path directory = Objects.requireNonNullElse(node.dataDir(), Path.of("")).toAbsolutePath();

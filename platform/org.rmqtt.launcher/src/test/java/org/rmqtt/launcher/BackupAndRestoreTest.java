@@ -349,6 +349,7 @@ class BackupAndRestoreTest {
     void aStoreOutsideTheDataDirectoryReturnsOnlyToAnExistingDirectory() throws Exception {
         write("old/plugins/rmqtt-session-storage.toml", "[storage.disk]\npath = '@/ssd/{node}'");
         write("ssd/1/9.segment", "on the other disk");
+        write("ssd/1/id_rsa", "not the broker's");
         run(BACKUP);
         Files.move(path("ssd"), path("lost"));
         assertRefused(ELSEWHERE, "storage.disk.path names @/ssd/1, which does not exist");

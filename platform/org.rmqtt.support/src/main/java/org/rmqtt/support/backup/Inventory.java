@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The files that the backup of a node has, by the names of their entries. */
@@ -22,6 +23,9 @@ public final class Inventory {
      */
     private static final List<String> IMPLIED =
             List.of("passwd", "acme.pem", "ca.pem", "ca.key", "crl.pem", "server.pem", "server.key", "issued", "certs");
+
+    /** With those that a start needs to complete an interrupted rename, or to refuse an incomplete copy. */
+    private static final Pattern JOURNAL_FILE = Pattern.compile("[^/]*\\.segment(\\.replaced)?|synced|node-id|partial");
 
     /** Whether files outside the node's directories are archived. */
     public enum ExternalFiles {
@@ -89,7 +93,7 @@ public final class Inventory {
                     throw new IOException("the store " + journal.getValue()
                             + " is in use, but offers no snapshot; try again when the node has started");
                 }
-                addTree(journal.getKey() + "/", journal.getValue());
+                addJournal(journal.getKey() + "/", journal.getValue());
             }
         }
         Path raft = settings.raftDir();
@@ -104,6 +108,16 @@ public final class Inventory {
                                 || (DataFiles.isClusterState(name) && !includesClusterState)
                                 || namesByFile.containsKey(path))
                 .forEach(this::add);
+    }
+
+    /** A setting could name any directory, so only a journal's own files are taken from another one than the default. */
+    private void addJournal(String prefix, Path directory) throws IOException {
+        if (directory.equals(layout.dataDir().resolve(prefix))) {
+            addTree(prefix, directory);
+            return;
+        }
+        FileTrees.walk(directory, (name, path) -> !JOURNAL_FILE.matcher(name).matches())
+                .forEach((name, file) -> add(prefix + name, file));
     }
 
     private void addTree(String prefix, Path root) throws IOException {

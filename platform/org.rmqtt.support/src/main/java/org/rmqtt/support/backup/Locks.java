@@ -2,6 +2,7 @@ package org.rmqtt.support.backup;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,14 +11,14 @@ import org.rmqtt.support.lock.FolderLock;
 
 /** The locks that a backup or a restore holds. Confined to one thread. */
 public final class Locks implements Closeable {
-    private final List<FolderLock> held = new ArrayList<>();
+    private final List<Closeable> held = new ArrayList<>();
 
-    /** Returns false if the lock is in use. A directory that cannot be written, such as a read-only snapshot, needs none. */
+    /** Returns false if the lock is in use. */
     public boolean tryLock(Path directory, String name) throws IOException {
-        if (!Files.isWritable(directory)) {
-            return true;
-        }
         Path file = directory.resolve(name);
+        if (!Files.isWritable(directory)) {
+            return Files.notExists(file) || tryLockForReading(file);
+        }
         boolean isNew = Files.notExists(file);
         try {
             held.add(FolderLock.take(directory, name, 0));
@@ -28,6 +29,13 @@ public final class Locks implements Closeable {
             FileTrees.handOver(file, directory);
         }
         return true;
+    }
+
+    /** A node may be running on a volume that is mounted read-only here. */
+    private boolean tryLockForReading(Path file) throws IOException {
+        FileChannel channel = FileChannel.open(file);
+        held.add(channel);
+        return channel.tryLock(0, Long.MAX_VALUE, true) != null;
     }
 
     /** Excludes other backups and restores of the command line. Returns whether a node is running; if not, none can start. */
@@ -45,7 +53,7 @@ public final class Locks implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (FolderLock lock : held) {
+        for (Closeable lock : held) {
             lock.close();
         }
     }
