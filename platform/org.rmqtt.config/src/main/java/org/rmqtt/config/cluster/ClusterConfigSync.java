@@ -78,10 +78,10 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     });
 
     @Reference(policy = ReferencePolicy.DYNAMIC, fieldOption = FieldOption.UPDATE)
-    private final List<ConfigScope> offered = new CopyOnWriteArrayList<>();
+    final List<ConfigScope> offered = new CopyOnWriteArrayList<>();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
-    private volatile PluginRegistry registry;
+    volatile PluginRegistry registry;
 
     // guarded by this
     private PeerNetwork network;
@@ -204,8 +204,12 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
             Map<String, Entry> all = log.entries();
             applier.retain(all.keySet());
             Map<String, Entry> entries = revocations.withoutRevoked(all);
-            builtIn.forEach(scope -> apply(scope, version, entries));
-            offered.forEach(scope -> apply(scope, version, entries));
+            try {
+                builtIn.forEach(scope -> apply(scope, version, entries));
+            } finally {
+                // these do not use Config Admin, which fails on a full disk, and they may revoke access
+                offered.forEach(scope -> applier.applyAll(scope, version, entries, localKeys()));
+            }
         }
         openGate();
     }

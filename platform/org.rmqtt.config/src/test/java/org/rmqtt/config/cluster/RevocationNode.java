@@ -45,13 +45,17 @@ final class RevocationNode implements ConfigScope, SettingsLog {
         revocations = new PendingRevocations(data, this, () -> List.of(this), Runnable::run);
     }
 
-    /** One round of the timers. */
-    void poll() {
+    void replicate() {
         if (hasQuorum) {
             entries.putAll(cluster.log.entries());
             history.clear();
             history.addAll(cluster.log.history());
         }
+    }
+
+    /** One round of the timers. */
+    void poll() {
+        replicate();
         revocations.reconcile();
         if (isMember) {
             applier.applyAll(this, version(), revocations.withoutRevoked(entries), new LocalKeys(List.of()));
