@@ -37,6 +37,11 @@ public final class DefaultPlugins {
 
     private DefaultPlugins() {}
 
+    /** Whether a plug-in provides the Raft log, and with it the {@link SettingsLog}. */
+    public static boolean providesLog(String plugin) {
+        return plugin.equals("rmqtt-cluster-raft");
+    }
+
     /** Whether a plug-in configures the node's cluster membership or storage, which nodes do not share. */
     public static boolean isNodeLocal(String plugin) {
         return NODE_LOCAL.matcher(plugin).matches();

@@ -35,6 +35,7 @@ import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Entry;
@@ -54,7 +55,6 @@ import org.slf4j.LoggerFactory;
         service = {ClusterConfig.class, AlarmSource.class})
 public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterConfigSync.class);
-    private static final String RAFT = "rmqtt-cluster-raft";
     private static final long POLL_MILLIS = 100;
     private static final long COMPARE_MILLIS = 2000;
     private static final long AWAIT_POLL_MILLIS = 10;
@@ -321,7 +321,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
                 && !log.isUnsupported()
                 && plugins != null
                 && plugins.plugins().stream()
-                        .anyMatch(view -> view.name().equals(RAFT)
+                        .anyMatch(view -> DefaultPlugins.providesLog(view.name())
                                 && (view.state() == PluginView.State.ACTIVE
                                         || view.state() == PluginView.State.FAILED));
     }
