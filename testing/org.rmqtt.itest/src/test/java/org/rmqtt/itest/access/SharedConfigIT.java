@@ -262,6 +262,7 @@ class SharedConfigIT {
         assertThat(api(1).get("/users").text()).doesNotContain("pump");
         assertThat(api(1).get("/bans").text()).contains("thief");
         assertThat(api(1).get("/cluster/update").text()).contains("users/pump is not committed");
+        api(1).await("/alarms", answer -> alarms(answer).contains("removal of users/pump"));
 
         nodes.launch(2);
         nodes.launch(3);

@@ -14,6 +14,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
@@ -227,11 +228,17 @@ public final class AccessEndpoints {
         body.only(BAN);
         Ban ban = AccessActions.checked(() -> Ban.of(
                 body.required("kind"), body.required("value"), body.required("duration"), body.word("reason", "")));
-        return keeper().add(ban).thenApply(done -> Reply.json(show(ban)));
+        return keeper().add(ban).exceptionally(AccessEndpoints::fail).thenApply(done -> Reply.json(show(ban)));
+    }
+
+    /** Such as a missing quorum, which is no bug. */
+    private static <T> T fail(Throwable failure) {
+        throw new ApiException(500, Failures.reason(failure));
     }
 
     private CompletionStage<Reply> lift(Request request) {
         return AccessActions.checked(() -> keeper().lift(Ban.Kind.of(request.asked("kind")), request.asked("value")))
+                .exceptionally(AccessEndpoints::fail)
                 .thenApply(wasThere -> {
                     if (!wasThere) {
                         throw ApiException.missing("ban not found");
