@@ -30,6 +30,8 @@ class ConsumeAndPublishTest extends ClusterScenario {
     /** So large that 16 use up a reserve. */
     private static final int LARGE = DrainReserve.MAX_BYTES / 16;
 
+    private static final int PARTS = 4;
+
     private SimQueues queues;
 
     /** The queues "a" and "b" are short, and "long" is not. */
@@ -63,7 +65,7 @@ class ConsumeAndPublishTest extends ClusterScenario {
     }
 
     /** A result is the text of its job and a plus sign. Jobs that have so many of those have no result. */
-    private SimClient worker(String id, int node, String target, int generations, int size) {
+    private SimClient worker(String id, String target, int generations, int size) {
         SimClient worker =
                 new SimClient(cluster, id, false).withoutPublishWindow().withLatency(100);
         worker.acknowledgeManually(job -> {
@@ -73,12 +75,27 @@ class ConsumeAndPublishTest extends ClusterScenario {
             }
             acknowledge(worker, job);
         });
+        connect(worker, cluster.nodes().size());
+        return worker;
+    }
+
+    /** Splits each job from {@link #fill} into so many large ones that they exceed a reserve before the last job is done. */
+    private SimClient splitter(String id, int node, String target) {
+        SimClient worker =
+                new SimClient(cluster, id, false).withoutPublishWindow().withLatency(100);
+        worker.acknowledgeManually(job -> {
+            String text = SimClient.text(job.payload());
+            for (int i = 0; i < PARTS && !text.contains("+"); i++) {
+                worker.publish(new Published(target, text + "+" + i, QoS.AT_LEAST_ONCE, false, LARGE / 2));
+            }
+            acknowledge(worker, job);
+        });
         connect(worker, node);
         return worker;
     }
 
     private SimClient startWorker(String id, String queue, String target, int generations, int size) {
-        SimClient worker = worker(id, cluster.nodes().size(), target, generations, size);
+        SimClient worker = worker(id, target, generations, size);
         worker.subscribe(filterOf(queue), QoS.AT_LEAST_ONCE);
         return worker;
     }
@@ -121,12 +138,12 @@ class ConsumeAndPublishTest extends ClusterScenario {
     void twoFullQueuesThatEnlargeEachOtherDrain(int nodes) {
         start(nodes);
         int jobs = fill("a", 0) + fill("b", 0);
-        SimClient one = worker("one", 1, "b", 1, LARGE);
-        SimClient other = worker("other", nodes, "a", 1, LARGE);
+        SimClient one = splitter("one", 1, "b");
+        SimClient other = splitter("other", nodes, "a");
         one.subscribe(filterOf("a"), QoS.AT_LEAST_ONCE);
         other.subscribe(filterOf("b"), QoS.AT_LEAST_ONCE);
 
-        until("all are done", () -> one.deliveries().size() + other.deliveries().size() == 2 * jobs);
+        until("all are done", () -> one.deliveries().size() + other.deliveries().size() == jobs * (PARTS + 1));
         assertThat(List.of(one, other)).allMatch(worker -> worker.visits().size() == 1);
     }
 
@@ -267,7 +284,7 @@ class ConsumeAndPublishTest extends ClusterScenario {
         SimClient archive = persistent("archive", 1);
         subscribe(archive, "out", QoS.AT_LEAST_ONCE);
         archive.disconnect();
-        SimClient worker = worker("worker", nodes, "out", 1, 0);
+        SimClient worker = worker("worker", "out", 1, 0);
         subscribe(worker, topic.equals("in") ? topic : filterOf(topic), QoS.AT_LEAST_ONCE);
         worker.disconnect();
         settle();
