@@ -291,12 +291,17 @@ class DispatcherTest {
 
     /**
      * The traffic and its outage last up to 220 s. A consumer that ignores messages wastes their timeouts, and for each bad one twice the five
-     * timeouts from 3 s to 48 s, because an abandoned window is closed only then.
+     * timeouts from 3 s to 48 s, because an abandoned window is closed only then. A broken one does that to good messages too.
      */
     private static long workSeconds(ModelQueue queue) {
-        return queue.consumers.stream().anyMatch(each -> each.failure == Failure.IGNORE)
-                ? 2000 + 186L * (queue.items.size() - queue.good().size())
-                : 500;
+        List<Kind> ignoring = queue.consumers.stream()
+                .filter(each -> each.failure == Failure.IGNORE)
+                .map(each -> each.kind)
+                .toList();
+        long ignored = queue.items.stream()
+                .filter(item -> item.isBad || ignoring.contains(Kind.BROKEN))
+                .count();
+        return ignoring.isEmpty() ? 500 : 2000 + 186 * ignored;
     }
 
     private static boolean hasBrokenConsumer(ModelQueue queue) {
