@@ -14,10 +14,9 @@ final class LocalKeys {
     private static final Pattern ADDRESSES_AND_PATHS = Pattern.compile(
             "settings/[^/]+/(?:.*[._])?(?:laddr|dir|path|file|location|tls\\.(?:cert|key|ca)|root_cert|client_cert|client_key)");
 
-    /** Addresses and paths that releases before this rule share. Their names are too common to be node-local in other plug-ins. */
-    private static final Pattern FORMERLY_SHARED = Pattern.compile("settings/(?:rmqtt-acme/challenge_addr"
-            + "|rmqtt-(?:acme|opentelemetry)/ca_certificate|rmqtt-auth-jwt/public_key"
-            + "|rmqtt-bridge-\\w+-nats/.*\\.root_certificates)");
+    /** Addresses and paths of our own plug-ins that earlier releases share. Other plug-ins may mean something else by these names. */
+    private static final Pattern FORMERLY_SHARED = Pattern.compile(
+            "settings/rmqtt-[^/]+/(?:.*\\.)?(?:challenge_addr|ca_certificate|public_key|root_certificates)");
 
     private final List<Pattern> configured;
 
