@@ -16,7 +16,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 
 /**
  * Replicates the {@link AcmeState} between nodes, and finds out which of them can order. It bypasses the Raft log, so that no private key
- * reaches the configuration history or a backup. Nodes with different requests ignore each other. Thread-safe.
+ * reaches the configuration history or a snapshot. Nodes with different requests ignore each other. Thread-safe.
  */
 final class PeerExchange {
     static final String SUBJECT = "rmqtt-acme.sync";
