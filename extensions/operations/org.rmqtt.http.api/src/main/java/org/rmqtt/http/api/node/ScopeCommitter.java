@@ -22,6 +22,9 @@ public final class ScopeCommitter {
     /** How long a change that takes access away waits for the quorum before it applies without one. */
     public static final Duration WITHDRAWAL_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Bounds the time for which one call holds up the others. */
+    private static final int MAX_ATTEMPTS = 100;
+
     /** Keys and values to set as one configuration version. */
     public record Revision(String author, Map<String, String> values) {}
 
@@ -89,7 +92,7 @@ public final class ScopeCommitter {
     private void commitAll(String scope, Function<Snapshot, Optional<Revision>> next)
             throws ExecutionException, InterruptedException, NotCommittedException {
         long version = -1;
-        while (true) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Snapshot snapshot = log.read(scope);
             if (snapshot.version() <= version) {
                 throw new NotCommittedException("the cluster's state was replaced during the change");
@@ -102,6 +105,7 @@ public final class ScopeCommitter {
             await(log.compareAndSet(
                     revision.get().author(), snapshot, revision.get().values()));
         }
+        throw new NotCommittedException("too many other changes are being committed");
     }
 
     /** The log's stages have their own timeouts. */
