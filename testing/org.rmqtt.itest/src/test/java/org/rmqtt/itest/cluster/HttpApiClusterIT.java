@@ -8,10 +8,12 @@ import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -438,6 +440,7 @@ class HttpApiClusterIT {
         Visitor ada = new Visitor().signIn(first, "ada", password);
         Visitor leaving = new Visitor().signIn(first, "root", password);
         assertThat(leaving.identity(third)).isEqualTo("root: administer");
+        assertThat(createTheSameTokenOnAllNodesAtOnce()).containsExactlyInAnyOrder(200, 409, 409);
 
         nodes.kill(3);
         leaving.copy().call("DELETE", second + "/login", Map.of());
@@ -453,6 +456,22 @@ class HttpApiClusterIT {
         assertThat(history)
                 .contains("\"author\":\"root\"", "accounts/ada", "removed")
                 .doesNotContain(password, "$2y$", "colleague");
+    }
+
+    private static List<Integer> createTheSameTokenOnAllNodesAtOnce() throws Exception {
+        List<FutureTask<Integer>> requests = new ArrayList<>();
+        for (int node = 1; node <= 3; node++) {
+            Api api = as(nodes.node(node), "set-by-api");
+            requests.add(new FutureTask<>(
+                    () -> api.post("/tokens", "{\"name\":\"parallel\",\"scope\":\"read\",\"duration\":\"1d\"}")
+                            .status()));
+        }
+        requests.forEach(request -> new Thread(request).start());
+        List<Integer> statuses = new ArrayList<>();
+        for (FutureTask<Integer> request : requests) {
+            statuses.add(request.get());
+        }
+        return statuses;
     }
 
     private static Api as(BrokerProcess broker, String token) {
