@@ -49,7 +49,7 @@ final class Dispatcher {
 
     private long windows;
     private int inFlight;
-    private boolean prefersUntried;
+    private boolean areRetriesFailing;
 
     /** Further leases while only probes are sent, so that these reach past a series of bad messages. */
     private int lookahead;
@@ -70,12 +70,14 @@ final class Dispatcher {
         /** How often {@code ack_timeout} is doubled for it. */
         final int doublings;
 
+        private final boolean isRetry;
         private boolean hasTimedOut;
 
         private Assignment(Job job, Worker worker) {
             this.job = job;
             this.worker = worker;
             this.doublings = Math.min(MAX_TIMEOUT_DOUBLINGS, job.timeouts);
+            this.isRetry = job.isRetry();
         }
     }
 
@@ -160,7 +162,7 @@ final class Dispatcher {
         while (!available.isEmpty() && jobs.hasDue()) {
             Worker worker = available.iterator().next();
             available.remove(worker);
-            Job job = hasRoom(worker) ? selector.next(worker, prefersUntried) : null;
+            Job job = hasRoom(worker) ? selector.next(worker, areRetriesFailing) : null;
             if (job == null) {
                 skipped.add(worker);
                 continue;
@@ -179,10 +181,11 @@ final class Dispatcher {
         jobs.take(job);
         job.state = Job.State.IN_FLIGHT;
         job.deliveries++;
-        worker.hadFresh = !job.isRetry() && worker.health.isDown();
+        worker.hadFresh = !job.isRetry() && worker.isProbed();
         worker.occupied++;
         worker.active++;
         worker.activeBytes += job.bytes();
+        worker.activeRetries += job.isRetry() ? 1 : 0;
         inFlight++;
         if (worker.health.isDown()) {
             lookahead = Math.min(MAX_LOOKAHEAD, Math.max(WINDOW_STEP, 4 * lookahead));
@@ -198,6 +201,7 @@ final class Dispatcher {
         Worker worker = assignment.worker;
         worker.active--;
         worker.activeBytes -= assignment.job.bytes();
+        worker.activeRetries -= assignment.isRetry ? 1 : 0;
         inFlight--;
         return assignment.job.state == Job.State.IN_FLIGHT;
     }
@@ -206,11 +210,10 @@ final class Dispatcher {
     void timedOut(Assignment assignment, Progress progress) {
         Worker worker = assignment.worker;
         assignment.hasTimedOut = true;
-        // the consumer may still be working on it, and should not get it twice
-        prefersUntried = true;
         if (release(assignment)) {
             settleTimeout(assignment.job, worker, progress);
         }
+        worker.isUnresponsive = true;
         policy.unavailable(worker.health);
         offer(worker);
     }
@@ -269,7 +272,7 @@ final class Dispatcher {
         job.isProcessed = true;
         worker.answered();
         lookahead = 0;
-        prefersUntried = false;
+        areRetriesFailing = false;
         blockedTimer.reset();
         policy.succeeded(job.attempts, worker.health, ticks.now());
         if (worker.hasLeft) {
@@ -331,7 +334,7 @@ final class Dispatcher {
     }
 
     private void failed(Job job, Worker worker, Failure failure) {
-        prefersUntried |= job.attempts.failures() > 0;
+        areRetriesFailing |= job.attempts.failures() > 0;
         job.lastFailure = failure;
         job.needsIdleConsumer &= failure == Failure.DISCONNECT;
         if (policy.failed(job.attempts, worker.health, definition.maxDeliveries(), ticks.now())

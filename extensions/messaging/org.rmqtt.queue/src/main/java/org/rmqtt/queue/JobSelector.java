@@ -27,14 +27,13 @@ final class JobSelector {
     /**
      * Null if there is none, or if the consumer is being drained.
      *
-     * @param prefersUntried whether a retry has failed, or a delivery has timed out, since the last success
+     * @param areRetriesFailing whether a retry has failed since the last success
      */
     @Nullable
-    Job next(Worker worker, boolean prefersUntried) {
+    Job next(Worker worker, boolean areRetriesFailing) {
         Job untried = nextUntried(worker);
-        boolean isUntriedTurn =
-                worker.health.isDown() ? !worker.hadFresh : prefersUntried && !worker.health.isWorking();
-        if (untried != null && isUntriedTurn) {
+        boolean isUntriedTurn = worker.isProbed() ? !worker.hadFresh : areRetriesFailing && !worker.health.isWorking();
+        if ((untried != null && isUntriedTurn) || (worker.isUnresponsive && worker.active > 0)) {
             return untried;
         }
         Job forIdle = jobs.forIdleConsumer.first();
@@ -88,12 +87,13 @@ final class JobSelector {
     }
 
     private boolean suits(Job job, Worker worker) {
-        return policy.suits(job.attempts, worker.health);
+        return policy.suits(job.attempts, worker.health) && !(worker.isUnresponsive && hasAlternative(job, worker));
     }
 
     private boolean hasAlternative(Job job, Worker worker) {
         return workers.stream()
                 .anyMatch(other -> other != worker
+                        && !other.isUnresponsive
                         && !other.health.isDown()
                         && !job.excludes(other, ticks.now())
                         && policy.suits(job.attempts, other.health));

@@ -32,8 +32,14 @@ final class Worker {
 
     long activeBytes;
 
+    /** The active ones that are retries. */
+    int activeRetries;
+
     /** Whether the end of its connection has been applied to its oldest delivery. */
     boolean hasEndedOldest;
+
+    /** From a timeout to its next PUBACK. */
+    boolean isUnresponsive;
 
     boolean hasLeft;
 
@@ -54,13 +60,20 @@ final class Worker {
         this.isShared = isShared;
     }
 
+    /** An unresponsive one gets one message at a time, besides a retry, whose timeout may be long. */
     boolean hasRoom(long now, long shareBytes) {
         return !hasLeft
                 && occupied < receiveMaximum
                 && active < window
+                && (!isUnresponsive || active == activeRetries)
                 && activeBytes < Math.max(MIN_BYTES, shareBytes)
                 && now >= pausedUntil
                 && health.isReady(now);
+    }
+
+    /** Whether it gets single messages that test it. */
+    boolean isProbed() {
+        return isUnresponsive || health.isDown();
     }
 
     /** No client slows down such deliveries, so a series of them is paced here. */
@@ -70,6 +83,7 @@ final class Worker {
 
     /** It has sent a PUBACK. */
     void answered() {
+        isUnresponsive = false;
         undeliverable = 0;
     }
 }

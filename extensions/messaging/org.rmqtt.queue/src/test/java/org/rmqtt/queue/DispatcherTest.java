@@ -259,23 +259,16 @@ class DispatcherTest {
         for (long seed : Seeds.rounds("rmqtt.queue.cases", 200)) {
             ModelQueue queue = runGenerated(new SplittableRandom(seed));
             String name = "seed " + seed + " with " + queue.consumers;
-            long work = workSeconds(queue);
-            while (!queue.isEmpty() && queue.seconds() < work + blockedSeconds(queue)) {
+            // the traffic and its outage last up to 220 s; a consumer that ignores messages wastes their timeouts
+            long work = queue.consumers.stream().anyMatch(each -> each.failure == Failure.IGNORE) ? 2000 : 500;
+            long blocked = 700L * (queue.items.size() - queue.good().size());
+            while (!queue.isEmpty() && queue.seconds() < work + blocked) {
                 queue.run(10);
             }
 
-            long deadline = work + (queue.definition.isOrdered() ? blockedSeconds(queue) : 0);
+            long deadline = work + (queue.definition.isOrdered() ? blocked : 0);
             assertThat(queue.items).as(name).allMatch(item -> item.isFinished);
-            assertThat(queue.good()).as(name).allMatch(item -> item.finishedSeconds <= deadline);
-            // what such a consumer returns behind its oldest message is no failure, and so has no backoff
-            if (queue.consumers.stream()
-                    .noneMatch(each -> each.kind == Kind.SHORT_LIVED && each.failure == Failure.IGNORE)) {
-                // a broken consumer may get a message after each backoff, of at least 15 s, while the others are busy
-                assertThat(queue.good())
-                        .as(name)
-                        .allMatch(item ->
-                                item.attempts < 60 + (hasBrokenConsumer(queue) ? item.finishedSeconds / 15 : 0));
-            }
+            assertThat(queue.good()).as(name).allMatch(item -> item.finishedSeconds <= deadline && item.attempts < 60);
             if (queue.consumers.stream().noneMatch(consumer -> FAIL_GOOD_MESSAGES.contains(consumer.kind))) {
                 assertThat(queue.good()).as(name).noneMatch(item -> item.isDeadLetter);
             }
@@ -287,36 +280,6 @@ class DispatcherTest {
         assertThat(good.stream().filter(item -> item.isDeadLetter).count())
                 .as("good messages that failed by chance just before an outage")
                 .isLessThan(10 + good.size() / 400);
-    }
-
-    /**
-     * The traffic and its outage last up to 220 s. A consumer that ignores messages wastes their timeouts, and for each bad one twice the five
-     * timeouts from 3 s to 48 s, because an abandoned window is closed only then. A broken one does that to good messages too.
-     */
-    private static long workSeconds(ModelQueue queue) {
-        List<Kind> ignoring = queue.consumers.stream()
-                .filter(each -> each.failure == Failure.IGNORE)
-                .map(each -> each.kind)
-                .toList();
-        long ignored = queue.items.stream()
-                .filter(item -> item.isBad || ignoring.contains(Kind.BROKEN))
-                .count();
-        return ignoring.isEmpty() ? 500 : 2000 + 186 * ignored;
-    }
-
-    private static boolean hasBrokenConsumer(ModelQueue queue) {
-        return queue.consumers.stream().anyMatch(each -> each.kind == Kind.BROKEN);
-    }
-
-    /**
-     * Each dead letter, also a wrong one, may take a {@code blocked_timeout}. A broken consumer can fail the next message of its key for nearly as
-     * long again, and that one's success restarts the timer.
-     */
-    private static long blockedSeconds(ModelQueue queue) {
-        return (hasBrokenConsumer(queue) ? 1400 : 700)
-                * queue.items.stream()
-                        .filter(item -> item.isBad || item.isDeadLetter)
-                        .count();
     }
 
     private static ModelQueue runGenerated(RandomGenerator random) {
