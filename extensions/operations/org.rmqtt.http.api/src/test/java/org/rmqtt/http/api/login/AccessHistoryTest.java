@@ -114,7 +114,7 @@ class AccessHistoryTest {
                 case 0, 1, 2 -> node.side = random.nextInt(3);
                 case 3, 4 -> cluster.nodes.forEach(each -> each.side = 0);
                 case 5 -> fillOrFreeDisk(node);
-                case 6 -> node.clockError = random.nextInt(1_000_000) - 500_000;
+                case 6 -> node.clockError = random.nextInt(1_000_000) - 500_000L;
                 case 7 -> restart(node);
                 case 8 -> copyOrRestore(node);
                 case 9, 10, 11, 12, 13 -> tick(node);
