@@ -11,7 +11,7 @@ public final class ConnectLimits {
     private static final Refusal SHUTTING_DOWN =
             new Refusal(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
     private static final Refusal WITHDRAWN =
-            new Refusal(ReasonCode.SERVER_UNAVAILABLE, "a disk of this node is stalled or slow");
+            new Refusal(ReasonCode.SERVER_UNAVAILABLE, "this node has withdrawn from its cluster");
 
     private volatile BooleanSupplier isWithdrawn = () -> false;
     private volatile int maxSessions;

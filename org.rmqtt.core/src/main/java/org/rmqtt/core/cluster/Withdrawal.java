@@ -44,6 +44,9 @@ final class Withdrawal {
     private volatile State state = new Serving();
     private boolean isDispensable;
 
+    /** Null unless the node port is blocked. */
+    private @Nullable CompletableFuture<Boolean> hasLogContact;
+
     /** A {@code NodeDown} for this node is in flight. */
     private volatile boolean isSubmitting;
 
@@ -75,6 +78,7 @@ final class Withdrawal {
         if (log != null && !blocked.isEmpty()) {
             withdrawForPort(log, blocked);
         } else {
+            hasLogContact = null;
             checkDisks(log, journal, logDisk);
         }
     }
@@ -98,6 +102,13 @@ final class Withdrawal {
     }
 
     private void withdrawForPort(CommandLog log, String reason) {
+        // without the log it is on the minority side of a partition, where clients stay connected
+        if (hasLogContact == null || (hasLogContact.isDone() && !hasLogContact.getNow(false))) {
+            hasLogContact = barrier(log);
+        }
+        if (!hasLogContact.getNow(false)) {
+            return;
+        }
         log.setAbstaining(true);
         log.stepDown();
         withdraw(reason);
@@ -193,9 +204,13 @@ final class Withdrawal {
     }
 
     private void catchUp(CommandLog log) {
+        state = new Returning(barrier(log));
+    }
+
+    private CompletableFuture<Boolean> barrier(CommandLog log) {
         CompletableFuture<Boolean> barrier =
                 log.barrier().handle((reached, failure) -> failure == null).toCompletableFuture();
-        state = new Returning(parts.env().withTimeout(barrier, false, BARRIER_MILLIS));
+        return parts.env().withTimeout(barrier, false, BARRIER_MILLIS);
     }
 
     private void report(long latencyMillis, String failure, @Nullable NodeRef self) {

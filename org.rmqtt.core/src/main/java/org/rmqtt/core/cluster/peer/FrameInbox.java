@@ -30,6 +30,10 @@ final class FrameInbox {
             return;
         }
         if (frame.heartbeat != null) {
+            Detours network = hub.network();
+            if (network != null && !frame.heartbeat.getReachableList().contains(hub.ownId())) {
+                network.oneWay().onMissedBy(fromNode);
+            }
             hub.items().onHeartbeat(fromNode, frame.heartbeat, frame.applied);
         }
         if (frame.count > 0) {

@@ -23,6 +23,9 @@ public final class OneWayLinks {
         final AtomicInteger outboundMissed = new AtomicInteger(Detours.MAX_MISSED);
         final AtomicInteger inboundBlocked = new AtomicInteger();
         final AtomicInteger outboundBlocked = new AtomicInteger();
+
+        /** The node has reported this one as unreachable since its last answer. One whose loops are busy answers no probe either, but blames nobody. */
+        volatile boolean isMissed;
     }
 
     private Link link(long node) {
@@ -36,7 +39,14 @@ public final class OneWayLinks {
 
     /** The node has answered on a connection that this one has opened. */
     void onOutbound(long node) {
-        link(node).outboundMissed.set(0);
+        Link link = link(node);
+        link.outboundMissed.set(0);
+        link.isMissed = false;
+    }
+
+    /** A heartbeat of the node does not list this one as reachable. */
+    void onMissedBy(long node) {
+        link(node).isMissed = true;
     }
 
     /** Called with each round of probes. */
@@ -58,6 +68,7 @@ public final class OneWayLinks {
     public boolean isBlocked(long node, Direction direction, long millis) {
         Link link = links.get(node);
         return link != null
+                && (direction == Direction.INBOUND || link.isMissed)
                 && (direction == Direction.INBOUND ? link.inboundBlocked : link.outboundBlocked).get()
                                 * PeerHub.TICK_MILLIS
                         >= millis;
