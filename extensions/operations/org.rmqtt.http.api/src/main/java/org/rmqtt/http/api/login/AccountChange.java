@@ -12,6 +12,7 @@ import org.rmqtt.http.api.http.Scope;
  * @param scope the new scope, or null to keep it
  * @param hash the new password's hash; empty to remove the account, or null to keep it
  * @param replaces the hash that the account must have, if its owner changes the password
+ * @param seen the hash that the account had for an administrator who sets a password
  * @param keepsAdministrator whether an account with the scope administer must remain
  */
 record AccountChange(
@@ -21,6 +22,7 @@ record AccountChange(
         @Nullable Scope scope,
         @Nullable String hash,
         @Nullable String replaces,
+        @Nullable String seen,
         boolean keepsAdministrator) {
     private static final int MAX_ACCOUNTS = 1000;
 
@@ -52,10 +54,7 @@ record AccountChange(
                         Objects.requireNonNullElse(scope, old.scope()),
                         Objects.requireNonNullElse(hash, old.hash()),
                         time);
-        if (keepsAdministrator
-                && !next.isAdministrator()
-                && accounts.values().stream()
-                        .noneMatch(other -> !other.name().equals(name) && other.isAdministrator())) {
+        if (keepsAdministrator && !next.isAdministrator() && !hasOtherAdministrator(accounts)) {
             throw new ApiException(409, "without http_bearer_token, one account must have the scope administer");
         }
         return next;
@@ -98,12 +97,28 @@ record AccountChange(
             return new Account(name, Scope.READ, "", Math.max(id.time(), old == null ? 0 : old.changed() + 1));
         }
         boolean isGuarded = keepsAdministrator && old.isAdministrator();
-        return new AccountChange(id, author, name, raises(old) ? null : scope, hash, replaces, isGuarded)
+        String next = hash;
+        if (hash != null && conflictsWith(old)) {
+            // the last administrator keeps the committed password
+            next = isGuarded && !hasOtherAdministrator(accounts) ? null : Passwords.unusable(hash);
+        }
+        return new AccountChange(id, author, name, raises(old) ? null : scope, next, replaces, seen, isGuarded)
                 .applyTo(accounts);
     }
 
+    /** Whether the account has another password than the author has seen. Each of the two changes may be meant to end the other's password. */
+    boolean conflictsWith(Account account) {
+        return seen != null && !account.isRemoved() && !seen.equals(account.hash());
+    }
+
+    private boolean hasOtherAdministrator(Map<String, Account> accounts) {
+        return accounts.values().stream().anyMatch(other -> !other.name().equals(name) && other.isAdministrator());
+    }
+
     AccountChange withoutPassword() {
-        return "".equals(hash) ? this : new AccountChange(id, author, name, scope, null, null, keepsAdministrator);
+        return "".equals(hash)
+                ? this
+                : new AccountChange(id, author, name, scope, null, null, null, keepsAdministrator);
     }
 
     @Override

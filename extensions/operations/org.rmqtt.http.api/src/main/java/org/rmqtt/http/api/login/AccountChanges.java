@@ -57,7 +57,8 @@ final class AccountChanges {
         Account previous = accounts.state().effective().get(name);
         // the previous version may come from a node whose clock is ahead
         long time = Math.max(accounts.now(), previous == null ? 0 : previous.changed() + 1);
-        return submit(new AccountChange(id(time), author, name, scope, hash, null, !accounts.hasMainToken()));
+        String seen = previous == null || hash == null || hash.isEmpty() ? null : previous.hash();
+        return submit(new AccountChange(id(time), author, name, scope, hash, null, seen, !accounts.hasMainToken()));
     }
 
     CompletionStage<NodeAnswers> remove(String author, String name) {
@@ -72,7 +73,7 @@ final class AccountChanges {
         }
         // where the latest version wins, this one must not beat an administrator's change that the node has missed
         AccountChange.Id id = id(account.changed() + 1);
-        AccountChange change = new AccountChange(id, name, name, null, hash, account.hash(), false);
+        AccountChange change = new AccountChange(id, name, name, null, hash, account.hash(), null, false);
         submit(change).toCompletableFuture().join();
         return accounts.find(name)
                 .filter(changed -> changed.hash().equals(hash))
@@ -225,6 +226,8 @@ final class AccountChanges {
             AUDIT.info("The pending {} has no effect: the account is removed", change);
         } else if (!remainder.equals(change)) {
             AUDIT.warn("Ignoring the password of the pending {}: the account has changed too often since", change);
+        } else if (change.conflictsWith(old)) {
+            AUDIT.warn("The pending {} conflicts with another change of its password; set the password again", change);
         }
         try {
             return revision(committed, change, remainder.withdrawFrom(inLog));

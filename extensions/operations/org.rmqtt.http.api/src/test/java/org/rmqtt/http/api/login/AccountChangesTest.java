@@ -1,5 +1,6 @@
 package org.rmqtt.http.api.login;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.login.TestCluster.Fate;
 import org.rmqtt.http.api.login.TestCluster.Node;
+import org.rmqtt.support.hash.HashKind;
 
 class AccountChangesTest {
     private TestCluster cluster;
@@ -193,6 +195,46 @@ class AccountChangesTest {
         cluster.heal();
 
         assertEverywhere("bob", "");
+    }
+
+    @Test
+    void aPendingPasswordThatConflictsWithACommittedOneEndsBoth() {
+        createAdministrators();
+        third.side = 1;
+        third.set("bob", null, "pending");
+        assertThat(first.set("bob", null, "committed")).isEqualTo(200);
+
+        cluster.heal();
+
+        String unusable = Passwords.unusable("pending");
+        assertEverywhere("bob", unusable + " administer");
+        assertThat(HashKind.BCRYPT.isOf(unusable, "pending".getBytes(UTF_8))).isFalse();
+        assertThat(first.set("bob", null, "again")).isEqualTo(200);
+        assertEverywhere("bob", "again administer");
+    }
+
+    @Test
+    void aConflictLeavesTheLastAdministratorTheCommittedPassword() {
+        createAdministrators();
+        first.remove("ada");
+        third.side = 1;
+        third.set("bob", null, "pending");
+        first.set("bob", null, "committed");
+
+        cluster.heal();
+
+        assertEverywhere("bob", "committed administer");
+    }
+
+    @Test
+    void pendingPasswordsThatFollowEachOtherDoNotConflict() {
+        createAdministrators();
+        third.side = 1;
+        List.of("one", "two", "three").forEach(hash -> third.set("bob", null, hash));
+
+        cluster.heal();
+
+        assertEverywhere("bob", "three administer");
     }
 
     @Test
