@@ -359,5 +359,22 @@ class BackupAndRestoreTest {
         Files.delete(path("ssd/1/letter.txt"));
         run(ELSEWHERE);
         assertThat(files("ssd")).containsOnlyKeys("1/9.segment");
+
+        write("ssd/1/lock", "");
+        assertRefused(ELSEWHERE + " --force", "which the node in @/old/data/1 uses too");
+        assertThat(run(IN_PLACE + " --force")).contains("@/ssd/1, so the journal was restored there");
+    }
+
+    @Test
+    void saysWhenItReplacesASymbolicLink() throws Exception {
+        Files.move(path("old/passwd"), path("managed"));
+        Files.createSymbolicLink(path("old/passwd"), path("managed"));
+        run(BACKUP);
+        assertThat(run(IN_PLACE + " --force")).doesNotContain("symbolic link");
+
+        write("managed", "bob:hash");
+
+        assertThat(run(IN_PLACE + " --force")).contains("@/old/passwd was a symbolic link", "Changes to @/managed");
+        assertThat(path("managed")).hasContent("bob:hash");
     }
 }

@@ -80,7 +80,7 @@ public final class Archive implements Closeable {
         } catch (ZipException | EOFException e) {
             throw new IOException(
                     magic.startsWith("PK")
-                            ? label + " is truncated or corrupt (" + e.getMessage() + "); copy it again"
+                            ? label + " is truncated or corrupt; copy it again"
                             : label + " is not an RMQTT backup: it is " + (magic.isEmpty() ? "empty" : "no zip file"),
                     e);
         }

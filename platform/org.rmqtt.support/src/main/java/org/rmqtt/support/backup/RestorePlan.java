@@ -274,6 +274,18 @@ public final class RestorePlan {
         if (!files.isEmpty() && Files.notExists(store.resolve(signature))) {
             throw new IOException(key + " names " + store + ", which contains other files than those of a node");
         }
+        Optional<Path> original = NodeSettings.toPath(archive.manifest().get(Manifest.DATA_DIR))
+                .filter(directory -> directory.isAbsolute() && Files.isDirectory(directory))
+                .filter(directory -> !FileTrees.isSame(directory, target.dataDir()));
+        if (!files.isEmpty() && original.isPresent()) {
+            throw new IOException(key + " names " + store + ", which the node in "
+                    + Archive.printable(original.get().toString())
+                    + " uses too. Override the key with its environment variable, for this command and for the"
+                    + " restored node. To replace that node instead, first rename its data directory");
+        }
+        if (isWritten) {
+            notes.add(key + " names " + store + ", so the journal was restored there");
+        }
         for (Path file : files.values()) {
             displaced.put(file, store);
             conflicts.add(store);
@@ -303,6 +315,10 @@ public final class RestorePlan {
         if (!Files.isDirectory(file) && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             displaced.put(file, root);
             conflicts.add(file);
+            if (Files.isSymbolicLink(file)) {
+                notes.add(file + " was a symbolic link, and is no longer one. Changes to " + FileTrees.real(file)
+                        + " do not reach the node until you create the link again");
+            }
         }
     }
 
