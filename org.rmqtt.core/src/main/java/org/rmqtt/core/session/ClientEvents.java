@@ -24,6 +24,7 @@ import org.rmqtt.core.topic.DirectTopics;
  * nobody wants is not made. Confined to the loop.
  */
 public final class ClientEvents {
+    private static final String JOURNAL_QUOTA = "storage.disk.max_size";
 
     private final SessionServices services;
     private final Counters.Page counters;
@@ -301,13 +302,23 @@ public final class ClientEvents {
     /** Names one of the full queues that a message would go to, or the journal's quota. */
     private static String limitOf(Session publisher, Message message, Rejection rejection) {
         if (rejection != Rejection.QUEUE_FULL) {
-            return "storage.disk.max_size";
+            return JOURNAL_QUOTA;
         }
+        // the journal's last tenth closes a large queue, whatever its own limits
+        boolean isJournalTight = publisher
+                .context()
+                .delivery()
+                .persistence()
+                .journal()
+                .node()
+                .usage()
+                .isNearReserve();
         return publisher.context().delivery().reservesFor(publisher.clientId(), message.topic(), false).stream()
                 .map(DrainReserve::clientId)
                 .filter(clientId -> !clientId.isEmpty())
                 .min(Comparator.naturalOrder())
                 .map(full -> SessionNames.describe(full) + ": " + DropCause.QUEUE_FULL.key(full))
+                .map(keys -> isJournalTight ? keys + ", " + JOURNAL_QUOTA : keys)
                 .orElse("");
     }
 

@@ -252,6 +252,9 @@ class ConsumeAndPublishTest extends ClusterScenario {
                 .containsExactly("queue \"a\": max_size, max_messages");
 
         fill("long", 16 << 10);
+        assertThat(await(runtime(1).drops("source")).orElseThrow().causes())
+                .extracting(DropView.Cause::key)
+                .containsExactly("queue \"long\": max_size, max_messages, storage.disk.max_size");
         await(runtime(1).space());
         assertThat(BrokerAccess.alarms(broker(1), "space"))
                 .singleElement()
