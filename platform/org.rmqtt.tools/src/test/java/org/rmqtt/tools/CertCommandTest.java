@@ -363,6 +363,21 @@ class CertCommandTest {
     }
 
     @Test
+    void aRevocationOnAnOldCopyOfTheCrlReadmitsNobody() throws Exception {
+        init();
+        cert(0, "issue DIR device pump");
+        cert(0, "issue DIR device valve");
+        byte[] old = Files.readAllBytes(root.resolve("crl.pem"));
+        cert(0, "revoke DIR pump");
+        Files.write(root.resolve("crl.pem"), old);
+
+        cert(0, "revoke DIR valve");
+
+        assertThat(List.of(certificate("certs/pump.pem"), certificate("certs/valve.pem")))
+                .allMatch(Pem.readCrl(root.resolve("crl.pem"))::isRevoked);
+    }
+
+    @Test
     void revocationNamesAListenerThatDoesNotReadTheCrl() throws Exception {
         init();
         Files.writeString(

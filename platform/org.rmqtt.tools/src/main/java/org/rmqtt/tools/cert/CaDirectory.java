@@ -33,6 +33,10 @@ final class CaDirectory {
 
     private static final String CERTS = "certs";
     private static final String ISSUED = Installer.ISSUED;
+
+    /** The successor of an old copy of {@code crl.pem} would readmit devices. No device's name begins with a dot. */
+    private static final String LATEST_CRL = ISSUED + "/.crl.pem";
+
     static final Set<String> RESERVED = Set.of(SINGLE_NODE, CERTS, ISSUED, "plugins", "data");
 
     private final Path root;
@@ -140,13 +144,19 @@ final class CaDirectory {
         } else if (Files.notExists(file)) {
             throw new IllegalArgumentException(file + " is missing; restore it from a node or a backup");
         }
+        X509CRL list = readCrl(file);
+        Path latest = root.resolve(LATEST_CRL);
+        return Optional.of(Files.exists(latest) ? LocalCa.later(list, readCrl(latest)) : list);
+    }
+
+    private X509CRL readCrl(Path file) throws IOException {
         X509CRL list = Pem.readCrl(file);
         try {
             list.verify(ca.getPublicKey());
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException(file + " is not signed by " + root.resolve(CA), e);
         }
-        return Optional.of(list);
+        return list;
     }
 
     /** The CRL, which is created if there has never been one. */
@@ -158,6 +168,12 @@ final class CaDirectory {
         X509CRL empty = signer.emptyCrl();
         publish(empty);
         return empty;
+    }
+
+    /** Publishes a CRL that has new revocations. */
+    void publishRevocations(X509CRL list) throws IOException, GeneralSecurityException {
+        files.put(root.resolve(LATEST_CRL), Pem.of(list));
+        publish(list);
     }
 
     /** Writes the CRL here and to each node's directory, and the CA's certificate where that is missing. */

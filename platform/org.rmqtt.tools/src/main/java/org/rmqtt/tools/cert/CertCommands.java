@@ -169,7 +169,7 @@ public final class CertCommands implements Closeable {
         List<Issued> issued = requireKnown(name);
         SharedKeys shared = SharedKeys.of(name, unrevoked(name), directory);
         shared.requireOwnCertificates();
-        directory.publish(ca.revoke(
+        directory.publishRevocations(ca.revoke(
                 directory.requireCrl(ca),
                 issued.stream()
                         .map(each -> each.certificate().getSerialNumber())

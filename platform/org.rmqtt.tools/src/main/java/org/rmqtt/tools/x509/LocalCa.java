@@ -181,6 +181,11 @@ public final class LocalCa {
         return crl(Extensions.crlNumberOf(previous).add(BigInteger.ONE), revoked);
     }
 
+    /** The CRL with the higher number; the first if they are equal. */
+    public static X509CRL later(X509CRL one, X509CRL other) throws IOException {
+        return Extensions.crlNumberOf(other).compareTo(Extensions.crlNumberOf(one)) > 0 ? other : one;
+    }
+
     /** It is valid as long as the CA, since nothing would reissue it periodically. */
     private X509CRL crl(BigInteger number, Map<BigInteger, Instant> revoked)
             throws GeneralSecurityException, IOException {
