@@ -148,8 +148,9 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
             throw new IOException(
                     status == 2
                             ? "the node is still starting, or runs an earlier release; stop it, or use `rmqttd store backup`"
-                            : "the node failed to take its snapshots: "
-                                    + answer.toString(UTF_8).strip());
+                            : "the node failed to write its snapshots to " + dataDir + ": "
+                                    + answer.toString(UTF_8).strip()
+                                    + ". The backup of a stopped node needs no space there");
         }
     }
 

@@ -92,9 +92,7 @@ public final class FolderLock implements Closeable {
             try {
                 FileLock taken = channel.tryLock();
                 if (taken != null) {
-                    channel.truncate(0);
-                    channel.write(StandardCharsets.US_ASCII.encode(
-                            ProcessHandle.current().pid() + "\n"));
+                    writePid(channel);
                     FolderLock lock = new FolderLock(file, channel);
                     HERE.add(file);
                     return lock;
@@ -105,6 +103,16 @@ public final class FolderLock implements Closeable {
             }
             channel.close();
             return null;
+        }
+    }
+
+    private static void writePid(FileChannel channel) throws IOException {
+        channel.truncate(0);
+        try {
+            channel.write(
+                    StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
+        } catch (IOException diskFull) {
+            // the pid only improves a message, and a full disk must not prevent a backup
         }
     }
 
