@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -29,6 +30,7 @@ final class Fleet implements AutoCloseable {
     private final Set<String> processed = ConcurrentHashMap.newKeySet();
     private final Callable<Socket> consumerDialer;
     private int consumersAdded;
+    private volatile Predicate<Node> isBalanced = node -> true;
 
     Fleet(Site site) {
         Callable<Socket> roundRobin = roundRobin(site);
@@ -52,10 +54,16 @@ final class Fleet implements AutoCloseable {
                 () -> new Socket(site.containers.address(Site.REMOTE_BROKER), 1883));
     }
 
-    private static Callable<Socket> roundRobin(Site site) {
+    /** Sets the nodes to which the load balancer sends devices. */
+    void balanceOver(Predicate<Node> nodes) {
+        isBalanced = nodes;
+    }
+
+    private Callable<Socket> roundRobin(Site site) {
         AtomicInteger next = new AtomicInteger();
         return () -> {
-            List<Node> nodes = List.copyOf(site.nodes);
+            List<Node> nodes =
+                    List.copyOf(site.nodes).stream().filter(isBalanced).toList();
             return nodes.get(next.getAndIncrement() % nodes.size()).dial();
         };
     }

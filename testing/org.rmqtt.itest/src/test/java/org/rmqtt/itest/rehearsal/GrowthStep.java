@@ -58,6 +58,7 @@ final class GrowthStep {
         stage.fleet().awaitBacklog();
 
         first.stop();
+        stage.fleet().balanceOver(first::equals);
         Node second = site.provision(BrokerProcess.root());
         Node last = site.provision(BrokerProcess.root());
         for (Node node : List.of(second, last)) {
@@ -69,6 +70,8 @@ final class GrowthStep {
             site.start(node);
         }
         site.nodes.forEach(Site::awaitReplicated);
+        // step 7 of the guide
+        stage.fleet().balanceOver(node -> true);
 
         remove(stage, first, last);
         stage.fleet().checkDelivery();
