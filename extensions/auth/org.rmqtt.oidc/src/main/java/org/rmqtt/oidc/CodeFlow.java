@@ -38,6 +38,7 @@ import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import java.net.URI;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import org.jetbrains.annotations.Nullable;
@@ -153,7 +154,15 @@ final class CodeFlow {
                     clientId,
                     new JWSVerificationKeySelector<>(JWSAlgorithm.Family.SIGNATURE, new ImmutableJWKSet<>(keys)),
                     null);
-            return validator.validate(token, nonce(attempt)).toJSONObject();
+            Map<String, Object> claims =
+                    validator.validate(token, nonce(attempt)).toJSONObject();
+            if (claims.get("azp") != null && !clientId.getValue().equals(claims.get("azp"))) {
+                throw new BadJOSEException("It was issued to another client (azp)");
+            } else if (claims.get("nbf") instanceof Number notBefore
+                    && notBefore.longValue() > Instant.now().getEpochSecond() + validator.getMaxClockSkew()) {
+                throw new BadJOSEException("Its nbf is ahead of the current time");
+            }
+            return claims;
         } catch (java.text.ParseException e) {
             throw new LoginException("the key set at " + provider.keySet() + " is invalid: " + e.getMessage());
         } catch (BadJOSEException | JOSEException e) {
