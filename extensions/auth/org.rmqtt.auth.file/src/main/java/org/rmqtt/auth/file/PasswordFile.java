@@ -97,6 +97,10 @@ record PasswordFile(Path path) {
     /** The same for several users, in one write; whether any was there. A new file is for its owner alone. */
     boolean put(Map<String, String> hashes) throws IOException {
         hashes.forEach(PasswordFile::check);
+        return EditLock.during(path, () -> edit(hashes));
+    }
+
+    private boolean edit(Map<String, String> hashes) throws IOException {
         boolean exists = Files.exists(path);
         FileText before = exists ? WatchedFile.text(path) : FileText.of("");
         Set<String> found = new HashSet<>();

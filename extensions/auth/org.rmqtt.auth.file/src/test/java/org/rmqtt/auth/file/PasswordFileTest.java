@@ -10,6 +10,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +36,26 @@ class PasswordFileTest {
                     throw new AssertionError(problem);
                 }))
                 .containsOnlyKeys("jörg", "bob");
+    }
+
+    @Test
+    void parallelEditsAllApply() throws Exception {
+        PasswordFile file = new PasswordFile(folder.resolve("passwd"));
+        file.put("removed", HASH);
+        List<Callable<Boolean>> edits = new ArrayList<>(List.of(() -> file.put("removed", null)));
+        List<String> names = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+        names.forEach(name -> edits.add(() -> file.put(name, HASH)));
+
+        ExecutorService threads = Executors.newFixedThreadPool(edits.size());
+        try {
+            for (Future<Boolean> edit : threads.invokeAll(edits)) {
+                edit.get();
+            }
+        } finally {
+            threads.shutdown();
+        }
+
+        assertThat(file.readIfPresent()).containsOnlyKeys(names);
     }
 
     @Test

@@ -3,6 +3,7 @@ package org.rmqtt.auth.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,6 +23,7 @@ class UserFormatTest {
         PasswordFile file = new PasswordFile(data.resolve("passwords"));
         file.put("changed", OLD);
         file.put("removed", OLD);
+        Files.delete(data.resolve("passwords.lock"));
         sample.addFiles(data);
         Map<String, PasswordFile.User> configured = file.readIfPresent();
         assertThat(configured).containsOnlyKeys("changed", "removed");
