@@ -66,6 +66,9 @@ public final class Tokens {
     private volatile Stored stored = new Stored(null, null, List.of());
     private volatile String configured;
 
+    /** The hash of the main token from the API that an edit of the configuration has replaced. */
+    private volatile String overridden = "";
+
     /** Fails if the file is damaged: going on without it might open the API. */
     public Tokens(Path file, String main, LongSupplier clock) {
         this.clock = clock;
@@ -103,6 +106,7 @@ public final class Tokens {
             if (stored.main == null || configured.equals(stored.replaced)) {
                 return;
             }
+            overridden = stored.main;
             stored = new Stored(null, null, stored.tokens);
         }
         file.trySave();
@@ -120,7 +124,13 @@ public final class Tokens {
         file.save();
     }
 
-    String main() {
+    /** Whether an edit of this node's configuration has replaced the main token of this hash by another one. */
+    public boolean hasOverridden(String hash) {
+        return overridden.equals(hash) && areRequired() && !main().equals(hash);
+    }
+
+    /** The hash of the main token. */
+    public String main() {
         Stored now = stored;
         return configured.equals(now.replaced) ? now.main : configured;
     }

@@ -32,6 +32,7 @@ public final class TokenChanges {
     private final Tokens tokens;
     private final ScopeCommitter committer;
     private final NodeQueries queries;
+    private final MainTokenEdits mainTokenEdits;
     private volatile boolean isWaitingForQuorum;
 
     /** The executor writes the file. */
@@ -39,6 +40,7 @@ public final class TokenChanges {
         this.tokens = tokens;
         this.committer = committer;
         this.queries = queries;
+        mainTokenEdits = new MainTokenEdits(tokens, committer, queries);
         queries.offer(PUSH, with -> {
             tokens.learn(List.of(Json.GSON.fromJson(with.get("tokens"), Token[].class)));
             return CompletableFuture.runAsync(tokens.file()::save, executor).thenApply(saved -> Json.of());
@@ -119,6 +121,7 @@ public final class TokenChanges {
         boolean isWaiting = false;
         Optional<Snapshot> inLog = committer.read(TokenScope.NAME);
         inLog.ifPresent(this::learn);
+        inLog.ifPresent(mainTokenEdits::reconcile);
         if (inLog.isPresent() && !tokens.uncommitted().isEmpty()) {
             try {
                 committer.commit(TokenScope.NAME, ScopeCommitter.WITHDRAWAL_TIMEOUT, snapshot -> {

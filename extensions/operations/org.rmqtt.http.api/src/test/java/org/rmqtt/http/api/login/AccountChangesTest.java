@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.config.ScopeLog.Snapshot;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Scope;
+import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.login.TestCluster.Fate;
 import org.rmqtt.http.api.login.TestCluster.Node;
@@ -235,6 +236,20 @@ class AccountChangesTest {
         cluster.heal();
 
         assertEverywhere("bob", "three administer");
+    }
+
+    @Test
+    void aMainTokenIsCommittedOnceTheFilesOfAllNodesHaveIt() {
+        cluster.append(TokenScope.NAME, TokenScope.ofMain("from the API"));
+        cluster.nodes.forEach(node -> node.tokens.replaceMain("from the API"));
+
+        List.of(first, second).forEach(node -> node.tokens.configure("by hand"));
+        cluster.heal();
+        assertThat(first.read(TokenScope.NAME).values()).isEqualTo(TokenScope.ofMain("from the API"));
+
+        third.tokens.configure("by hand");
+        cluster.heal();
+        assertThat(first.read(TokenScope.NAME).values()).isEqualTo(TokenScope.ofMain("by hand"));
     }
 
     @Test
