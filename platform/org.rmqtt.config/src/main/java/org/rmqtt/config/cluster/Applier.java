@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+    private static final int MAX_NAMED = 10;
 
     private final StateFile file;
 
@@ -80,6 +82,7 @@ final class Applier {
         Map<String, String> local = scope.values();
         initial.computeIfAbsent(scope.name(), name -> new HashMap<>(local));
         Map<String, Entry> due = new TreeMap<>();
+        Set<String> reset = new TreeSet<>();
         latest(scope, entries, here).forEach((key, entry) -> {
             String path = scope.name() + "/" + key;
             Receipt receipt = receipts().get(path);
@@ -88,12 +91,22 @@ final class Applier {
             } else if (receipt.original != receipt.applied) {
                 long digest = Canonical.digest(local.get(here.apply(key)));
                 if (digest == receipt.original && (isStart || failures.containsKey(path))) {
+                    if (isStart) {
+                        reset.add(key);
+                    }
                     due.put(key, entry);
                 } else if (digest != receipt.applied) {
                     remember(path, new Receipt(receipt.version, receipt.applied, receipt.applied));
                 }
             }
         });
+        if (!reset.isEmpty()) {
+            LOG.info(
+                    "Applying {} keys of {} again, which have their values from before the cluster changed them: {}",
+                    reset.size(),
+                    scope.name(),
+                    reset.stream().limit(MAX_NAMED).toList());
+        }
         failures.keySet()
                 .removeIf(path -> path.startsWith(scope.name() + "/")
                         && !due.containsKey(path.substring(scope.name().length() + 1)));

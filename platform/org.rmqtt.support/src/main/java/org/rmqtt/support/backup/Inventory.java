@@ -21,8 +21,17 @@ public final class Inventory {
      * What lies beside the main file without being named in it: the defaults of keys, and the CA of {@code rmqttd init}. The directory is
      * not archived as a whole, because it may be somebody's home directory.
      */
-    private static final List<String> IMPLIED =
-            List.of("passwd", "acme.pem", "ca.pem", "ca.key", "crl.pem", "server.pem", "server.key", "issued", "certs");
+    private static final List<String> IMPLIED = List.of(
+            "passwd",
+            "passwd.withdrawn",
+            "acme.pem",
+            "ca.pem",
+            "ca.key",
+            "crl.pem",
+            "server.pem",
+            "server.key",
+            "issued",
+            "certs");
 
     /** With those that a start needs to complete an interrupted rename, or to refuse an incomplete copy. */
     private static final Pattern JOURNAL_FILE = Pattern.compile("[^/]*\\.segment(\\.replaced)?|synced|node-id|partial");

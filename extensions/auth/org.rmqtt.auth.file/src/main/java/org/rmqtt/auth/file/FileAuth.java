@@ -163,11 +163,24 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     private synchronized void look() {
         if (watched != null && watched.isDue()) {
+            Map<String, PasswordFile.User> before = configured;
             load();
+            recordWithdrawals(before);
         }
         if (authorizer.reload()) {
             verifier.retain(users().values());
             services.changed();
+        }
+    }
+
+    /** An empty file may be one that is being written. */
+    private void recordWithdrawals(Map<String, PasswordFile.User> before) {
+        try {
+            if (!configured.isEmpty()) {
+                new WithdrawnPasswords(file).record(before, configured);
+            }
+        } catch (IOException e) {
+            LOG.debug("Failed to record the passwords that an edit has withdrawn; the directory may be read-only", e);
         }
     }
 
@@ -342,6 +355,21 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         return edit(Collections.singletonMap(name, null));
     }
 
+    /** A removal does not depend on reading the withdrawn passwords. */
+    synchronized void applyFromCluster(Map<String, String> changes) throws IOException {
+        boolean grants = file != null && changes.values().stream().anyMatch(Objects::nonNull);
+        Map<String, String> allowed = grants ? new WithdrawnPasswords(file).filter(changes) : changes;
+        if (allowed.size() < changes.size()) {
+            LOG.info(
+                    "Ignoring {} passwords of the cluster configuration that were removed from {}",
+                    changes.size() - allowed.size(),
+                    file.path());
+        }
+        if (!allowed.isEmpty()) {
+            edit(allowed);
+        }
+    }
+
     private synchronized boolean edit(Map<String, String> changes) throws IOException {
         if (file == null) {
             throw new IOException(services.trouble());
@@ -413,7 +441,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
         @Override
         public void apply(Map<String, String> changes) throws IOException {
-            edit(changes);
+            applyFromCluster(changes);
         }
     }
 

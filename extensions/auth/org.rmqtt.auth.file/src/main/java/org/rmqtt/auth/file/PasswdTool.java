@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
 import org.rmqtt.support.hash.HashKind;
 
@@ -30,6 +31,7 @@ public final class PasswdTool {
         // the standard output is then for the secrets alone
         PrintStream messages = generates ? err : out;
         try {
+            Map<String, PasswordFile.User> before = file.readIfPresent();
             if (generates) {
                 SecretGenerator generator = new SecretGenerator(file, Boolean.parseBoolean(arguments[3]), out);
                 if (arguments[0].equals("generate")) {
@@ -51,6 +53,7 @@ public final class PasswdTool {
             ServiceOwner.transfer(file.path(), ServiceOwner.DEFAULT_USER)
                     .ifPresent(owner -> messages.println("Changed the owner of " + file.path() + " to " + owner
                             + ", so that the broker can read it"));
+            new WithdrawnPasswords(file).record(before, file.readIfPresent());
             return 0;
         } catch (IOException e) {
             err.println("rmqttd: " + file.describe(e));

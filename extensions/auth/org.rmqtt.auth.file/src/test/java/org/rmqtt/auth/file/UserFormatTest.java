@@ -18,11 +18,12 @@ class UserFormatTest {
 
     @FormatSample(
             file = "users/users.txt",
-            writers = {PasswordFile.class, UserOverrides.class})
+            writers = {PasswordFile.class, UserOverrides.class, WithdrawnPasswords.class})
     void users(Sample sample, @TempDir Path data) throws IOException {
         PasswordFile file = new PasswordFile(data.resolve("passwords"));
         file.put("changed", OLD);
         file.put("removed", OLD);
+        new WithdrawnPasswords(file).record(Map.of("withdrawn", new PasswordFile.User(OLD, null)), Map.of());
         Files.delete(data.resolve("passwords.lock"));
         sample.addFiles(data);
         Map<String, PasswordFile.User> configured = file.readIfPresent();
