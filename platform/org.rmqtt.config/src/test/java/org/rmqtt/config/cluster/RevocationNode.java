@@ -70,6 +70,7 @@ final class RevocationNode implements ConfigScope, SettingsLog {
                 .join();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the stub returns it as an Object
     Revoked revoke(String name, List<RevocationNode> reachable) {
         List<Long> ids = new ArrayList<>();
         reachable.forEach(node -> ids.add((long) ids.size()));
