@@ -386,4 +386,28 @@ class CertCommandTest {
 
         assertThat(cert(0, "revoke DIR pump")).contains("no effect until", "listener.tls.own.client_crl = ");
     }
+
+    @Test
+    void theSuccessorsOfASharedCertificateLackTheNamesOfTheOtherNodes() throws Exception {
+        init();
+        cert(0, "renew DIR server --host a.test,b.test,fd00::3");
+        for (String node : List.of("a.test", "b.test", "fd00__3")) {
+            Files.createDirectory(root.resolve(node));
+            for (String file : List.of("rmqtt.toml", "server.pem", "server.key")) {
+                Files.copy(root.resolve(file), root.resolve(node).resolve(file));
+            }
+        }
+        Files.delete(root.resolve("server.pem"));
+
+        assertThat(cert(0, "renew DIR a.test --new-key"))
+                .contains("no longer valid for the other nodes: b.test, fd00:");
+        cert(0, "issue DIR node d.test");
+        cert(0, "renew DIR b.test --new-key");
+
+        for (String node : List.of("a.test", "b.test", "d.test")) {
+            assertThat(certificate(node + "/server.pem").getSubjectAlternativeNames())
+                    .map(name -> name.get(1).toString())
+                    .containsOnly(node, "mqtt", "localhost", "127.0.0.1");
+        }
+    }
 }

@@ -71,7 +71,9 @@ public final class CertCommands implements Closeable {
         List<Issued> nodes = directory.ofNodes();
         List<String> hosts =
                 new ArrayList<>(nodes.isEmpty() ? List.of() : nodes.get(0).hosts());
-        nodes.forEach(node -> hosts.retainAll(node.hosts()));
+        for (Issued node : nodes) {
+            hosts.retainAll(SharedKeys.ownHosts(node, directory));
+        }
         hosts.add(host);
         issue(nameOf(host), directory.root().resolve(nameOf(host)).resolve(CaDirectory.SERVER_FILE), hosts, options);
         directory.publish(directory.requireCrl(ca));
@@ -116,7 +118,7 @@ public final class CertCommands implements Closeable {
         PublicKey key = options.csr().isPresent()
                 ? requestedKey(options.csr().get(), file)
                 : newKeys.map(KeyPair::getPublic).orElse(old.certificate().getPublicKey());
-        Issued renewed = sign(name, old.isDevice() ? List.of() : old.hosts(), key, options);
+        Issued renewed = sign(name, old.isDevice() ? List.of() : SharedKeys.ownHosts(old, directory), key, options);
         for (Issued each : List.of(old, renewed)) {
             directory.files().put(directory.archiveFile(each), Pem.of(each.certificate()));
         }
@@ -127,6 +129,13 @@ public final class CertCommands implements Closeable {
         }
         directory.files().put(file, Pem.of(renewed.certificate()));
         report(renewed, file);
+        List<String> dropped = old.hosts().stream()
+                .filter(host -> !renewed.hosts().contains(host))
+                .toList();
+        if (!dropped.isEmpty()) {
+            out.println("It is no longer valid for the other nodes: " + String.join(", ", dropped)
+                    + ". If clients reach this node by such a name, renew it again with --host");
+        }
     }
 
     private PublicKey requestedKey(Path csr, Path certificateFile) throws IOException, GeneralSecurityException {

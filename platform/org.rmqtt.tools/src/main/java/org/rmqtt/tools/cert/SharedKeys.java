@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.List;
+import org.rmqtt.tools.init.Setup;
 
 /**
  * The other nodes that use a key of a name that is being revoked. Earlier releases gave all nodes of a cluster the same key and certificate.
@@ -23,6 +24,20 @@ record SharedKeys(String name, List<Issued> revoked, List<Issued> nodes, Path ro
                         && keys.contains(node.certificate().getPublicKey()))
                 .toList();
         return new SharedKeys(name, revoked, nodes, directory.root());
+    }
+
+    /** The hosts of a certificate, without the names of the other nodes that have or had its key. */
+    static List<String> ownHosts(Issued issued, CaDirectory directory) throws IOException {
+        List<String> others = directory.all().stream()
+                .filter(other -> !other.name().equals(issued.name())
+                        && other.certificate()
+                                .getPublicKey()
+                                .equals(issued.certificate().getPublicKey()))
+                .map(other -> Setup.canonical(other.name().replace('_', ':')))
+                .toList();
+        return issued.hosts().stream()
+                .filter(host -> !others.contains(Setup.canonical(host)))
+                .toList();
     }
 
     /** @throws IllegalArgumentException if the revocation would also revoke the current certificate of another node */

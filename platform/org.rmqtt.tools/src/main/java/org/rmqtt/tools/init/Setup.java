@@ -1,10 +1,12 @@
 package org.rmqtt.tools.init;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -42,7 +44,7 @@ public record Setup(
         }
         require(!hosts.isEmpty() || !nodes.isEmpty(), "--host is empty");
         Stream.concat(hosts.stream(), nodes.stream()).forEach(Setup::requireHost);
-        require(Set.copyOf(nodes).size() == nodes.size(), "--nodes names a host twice");
+        require(nodes.stream().map(Setup::canonical).distinct().count() == nodes.size(), "--nodes names a host twice");
         require(user.matches(USER), "--user: expected up to 64 letters, digits and the characters _.@-");
         require(cert.isPresent() == key.isPresent(), "--cert and --key must be given together");
         Stream.concat(cert.stream(), key.stream())
@@ -54,6 +56,17 @@ public record Setup(
     /** Refuses what is neither a host name nor an IP address. */
     public static void requireHost(String host) {
         require(host.matches(HOST), host + " is not a host name or an IP address");
+    }
+
+    /** The same string for all spellings of a host name or an address. Resolves no name. */
+    public static String canonical(String host) {
+        try {
+            return host.contains(":")
+                    ? InetAddress.getByName("[" + host + "]").getHostAddress()
+                    : host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        } catch (UnknownHostException e) {
+            return host;
+        }
     }
 
     private static void require(boolean isValid, String problem) {

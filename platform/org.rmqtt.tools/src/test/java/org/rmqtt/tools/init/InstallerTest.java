@@ -2,6 +2,7 @@ package org.rmqtt.tools.init;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code InitIT} starts a broker on the files. */
@@ -89,5 +91,21 @@ class InstallerTest {
     void theServiceKeepsItsDataDirectory() throws Exception {
         assertThat(install()).contains("--data-dir /var/lib/rmqtt/data");
         assertThat(directory.resolve("data")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.test,A.test", "a.test,a.test.", "fd00::1,FD00:0::01"})
+    void refusesTwoSpellingsOfOneNode(String one, String other) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Setup(
+                        List.of(),
+                        "admin",
+                        Optional.empty(),
+                        Optional.empty(),
+                        "file://alarms.log",
+                        List.of(one, other),
+                        Path.of("/etc/rmqtt"),
+                        Optional.empty()))
+                .withMessage("--nodes names a host twice");
     }
 }
