@@ -133,7 +133,8 @@ public final class ConfigCheck {
         Optional<Duration> loginCpuTime = started.stream()
                 .flatMap(plugin -> usability.loginCpuTimes(loaded, plugin, dataDir))
                 .reduce(Duration::plus);
-        List<ChecklistItem> items = new ProductionChecklist(loaded, started, this::declares, dataDir, pluginsDir)
+        List<ChecklistItem> items = new ProductionChecklist(
+                        loaded, started, catalog.shippedPlugins(), this::declares, dataDir, pluginsDir)
                 .items(
                         zones,
                         ProductionChecklist.logins(

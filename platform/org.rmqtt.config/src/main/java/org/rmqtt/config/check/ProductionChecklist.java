@@ -35,16 +35,18 @@ final class ProductionChecklist {
 
     private final Loaded loaded;
     private final Set<String> started;
+    private final Set<String> shipped;
     private final BiPredicate<String, String> declares;
     private final Optional<String> api;
     private final Path dataDir;
     private final Optional<Path> pluginsDir;
     private final List<Configured> listeners;
 
-    /** {@code started} has the names of the plug-ins that would start, and {@code declares} tells whether a plug-in has a key. */
+    /** {@code started} has the names of the plug-ins that would start, {@code shipped} those in the broker's jar, and {@code declares} tells whether a plug-in has a key. */
     ProductionChecklist(
             Loaded loaded,
             Set<String> started,
+            Set<String> shipped,
             BiPredicate<String, String> declares,
             Path dataDir,
             Optional<Path> pluginsDir) {
@@ -52,6 +54,7 @@ final class ProductionChecklist {
         this.started = started;
         this.dataDir = dataDir;
         this.pluginsDir = pluginsDir;
+        this.shipped = shipped;
         this.declares = declares;
         listeners = Configured.enabledListeners(loaded);
         api = startedWith("http_bearer_token").findFirst();
@@ -101,7 +104,7 @@ final class ProductionChecklist {
         List<String> disabled = Configured.of(loaded, Catalog.PLUGINS_PID).texts("disabled_default_startups");
         Predicate<String> isShipped = plugin -> DefaultPlugins.SECURITY.contains(plugin)
                 ? !DefaultPlugins.OPTIONAL.contains(plugin)
-                : declares.test(plugin, "by_peerhost.max_count");
+                : shipped.contains(plugin);
         return checked("Keep the jar of each security plug-in until it is unloaded", List.of())
                 .withWarnings(MissingSecurityPlugins.find(dataDir, pluginsDir, isShipped.or(disabled::contains)));
     }

@@ -107,6 +107,7 @@ class ProductionChecklistTest {
         return new ProductionChecklist(
                         load(),
                         files.keySet(),
+                        Set.of("rmqtt-flapping"),
                         (plugin, key) -> plugin.equals(DECLARED_BY.get(key)),
                         data,
                         Optional.of(plugins))
@@ -142,6 +143,7 @@ class ProductionChecklistTest {
                 UNLISTED com.example.unnamed
                 UNLISTED damaged
                 UNLISTED rmqtt-auth-jwt
+                UNLISTED rmqtt-flapping
                 RELEASED unloaded
                 LISTED delisted
                 """);
