@@ -27,6 +27,7 @@ import org.rmqtt.support.backup.Locks;
 import org.rmqtt.support.backup.NodeLayout;
 import org.rmqtt.support.backup.Progress;
 import org.rmqtt.support.file.OwnerOnly;
+import org.rmqtt.support.file.Terminal;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**

@@ -18,6 +18,7 @@ import org.rmqtt.support.backup.NodeLayout;
 import org.rmqtt.support.backup.RestorePlan;
 import org.rmqtt.support.backup.Restorer;
 import org.rmqtt.support.file.OwnerOnly;
+import org.rmqtt.support.file.Terminal;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;

@@ -21,6 +21,7 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.rmqtt.launcher.startup.Preloader;
+import org.rmqtt.support.backup.FileTrees;
 import org.rmqtt.support.file.OwnerOnly;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -188,7 +189,7 @@ final class Server implements AutoCloseable {
                 return;
             }
             // or the next start would do it, which somebody waits for
-            FolderTrees.delete(cache);
+            FileTrees.delete(cache);
             if (archive.isDue() && !wantsRestart()) {
                 archive.write();
             }

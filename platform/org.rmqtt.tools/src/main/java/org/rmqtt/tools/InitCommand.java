@@ -6,6 +6,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.rmqtt.support.file.Terminal;
 import org.rmqtt.tools.init.Installer;
 import org.rmqtt.tools.init.Setup;
 
@@ -61,20 +62,11 @@ record InitCommand(Arguments arguments) {
     @SuppressWarnings("SystemConsoleNull") // it is null in Java 17 and 25
     private String ask(String option, String question, String absent) {
         Console console = System.console();
-        if (arguments.has(option) || console == null || !isTerminal(console)) {
+        if (arguments.has(option) || console == null || !Terminal.isAttached()) {
             return arguments.value(option, absent);
         }
         String answer = console.readLine("%s [%s]: ", question, absent);
         return answer == null || answer.isBlank() ? absent : answer.strip();
-    }
-
-    /** Java 22 to 24 have a console for a pipe too, and a method that tells them apart. */
-    private static boolean isTerminal(Console console) {
-        try {
-            return Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
     }
 
     private static Optional<Path> path(String text) {

@@ -2,6 +2,7 @@ package org.rmqtt.support.backup;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
@@ -86,6 +87,8 @@ public final class FileTrees {
                 for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(each);
                 }
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
             }
         }
     }

@@ -21,6 +21,7 @@ import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.ScopeCommitter;
 import org.rmqtt.http.api.node.ScopeCommitter.NotCommittedException;
 import org.rmqtt.http.api.node.ScopeCommitter.Revision;
+import org.rmqtt.support.login.RateLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,9 @@ final class AccountChanges {
     private final Replication replication;
     private final long self;
     /** Each change uses a version of the configuration history, which a read-only user must not be able to fill. */
-    private final RateLimit ownChanges;
+    private final RateLimit ownChanges = new RateLimit(OWN_CHANGES, Duration.ofHours(1));
+
+    private final LongSupplier nanoClock;
 
     AccountChanges(
             Accounts accounts, ScopeCommitter committer, Replication replication, long self, LongSupplier nanoClock) {
@@ -49,7 +52,7 @@ final class AccountChanges {
         this.committer = committer;
         this.replication = replication;
         this.self = self;
-        ownChanges = new RateLimit(OWN_CHANGES, Duration.ofHours(1), nanoClock);
+        this.nanoClock = nanoClock;
     }
 
     /** Creates an account, or changes the fields that are not null. */
@@ -68,7 +71,7 @@ final class AccountChanges {
     /** Returns the account with its new password. */
     Account changeOwnPassword(Account account, String hash) {
         String name = account.name();
-        if (committer.usesLog() && !ownChanges.tryAcquire(name)) {
+        if (committer.usesLog() && !ownChanges.tryAcquire(name, nanoClock.getAsLong())) {
             throw new ApiException(429, "too many password changes; try again in an hour, or ask an administrator");
         }
         // where the latest version wins, this one must not beat an administrator's change that the node has missed

@@ -7,8 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.support.backup.FileTrees;
 
-class FolderTreesTest {
+class FileTreesTest {
     @TempDir
     Path directory;
 
@@ -19,7 +20,7 @@ class FolderTreesTest {
         Path other = Files.writeString(directory.resolve("other"), "stays");
         Files.createSymbolicLink(folder.resolve("link"), other);
 
-        FolderTrees.delete(directory.resolve("cache"));
+        FileTrees.delete(directory.resolve("cache"));
 
         assertThat(directory.resolve("cache")).doesNotExist();
         assertThat(other).hasContent("stays");
@@ -27,7 +28,7 @@ class FolderTreesTest {
 
     @Test
     void isContentWithoutIt() throws IOException {
-        FolderTrees.delete(directory.resolve("none"));
+        FileTrees.delete(directory.resolve("none"));
 
         assertThat(directory).isEmptyDirectory();
     }
