@@ -11,13 +11,13 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.ClosedFilter;
 import org.rmqtt.core.limits.capacity.FullMarker;
 import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.state.Subscription;
 import org.rmqtt.wire.DemandProto;
@@ -185,7 +185,7 @@ final class Inventory implements StateObserver {
     }
 
     private boolean counts(ClientRecord client) {
-        return isOn && !InnerIds.isReserved(client.clientId());
+        return isOn && !SessionKind.of(client.clientId()).isInternal();
     }
 
     @Override

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.StoreUsage;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.routing.RoutingTable;
@@ -21,7 +21,6 @@ import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.InboxPlace;
-import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,8 +164,7 @@ final class SessionEviction {
         return minOffline > 0
                 && !client.isOnline()
                 && broker.env().currentTimeMillis() - client.timeMillis() > minOffline
-                && !InnerIds.isReserved(client.clientId())
-                && !LinkIds.isLink(client.clientId())
+                && SessionKind.of(client.clientId()) == SessionKind.Client.ORDINARY
                 && isStoredHere(client);
     }
 

@@ -27,7 +27,6 @@ import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionViews;
-import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,7 +92,7 @@ final class SpaceDeletion {
     private void findSessions(boolean offlineOnly) {
         Predicate<Session> isWanted = session -> !session.isEnded()
                 && !(offlineOnly && session.isOnline())
-                && !InnerIds.isReserved(session.clientId())
+                && !session.kind().isInternal()
                 && Owners.of(session.knownClient()).contains(owner);
         Queue<Session> found = new ConcurrentLinkedQueue<>();
         then(

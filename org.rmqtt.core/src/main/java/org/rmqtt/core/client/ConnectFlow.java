@@ -23,6 +23,7 @@ import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.memory.StateBudget;
 import org.rmqtt.core.limits.memory.StateWeight;
@@ -41,7 +42,6 @@ import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.InboxPlace;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.LastConnect;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,7 +128,7 @@ final class ConnectFlow {
         Refusal closure = contexts.limits().closure();
         if (closure != null) {
             refusal = closure;
-        } else if (InnerIds.isReserved(clientId) && !connection.info().isInner()) {
+        } else if (SessionKind.of(clientId).isInternal() && !connection.info().isInner()) {
             refusal = new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "this client id is reserved for the broker");
         } else if (given.isEmpty()) {
             refusal = new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "an authenticator rejects this client id");
@@ -463,7 +463,9 @@ final class ConnectFlow {
     private boolean belongsOnAnotherNode() {
         ClusterCapacity capacity =
                 client.context().delivery().persistence().journal().node().clusterCapacity();
-        if (capacity.isAvailable() || sessionClaim.isGranted() || InnerIds.isBoundToNode(info.clientId())) {
+        if (capacity.isAvailable()
+                || sessionClaim.isGranted()
+                || SessionKind.of(info.clientId()).isBoundToNode()) {
             return false;
         }
         ClientRecord known = client.context().delivery().routing().client(info.clientId());

@@ -3,7 +3,6 @@ package org.rmqtt.core.client;
 import java.util.Objects;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
-import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -305,7 +304,7 @@ final class PublishFlow {
         context.counters().add(Counter.PUBLISH_AUTH_ERROR);
         client.denied(request, permission);
         // a link carries other clients' messages: it sets a denied one aside, and retries one that could not be checked
-        boolean disconnects = LinkIds.isLink(session.clientId())
+        boolean disconnects = session.kind().isSiteLink()
                 ? !permission.isCertain()
                 : permission.verdict().disconnect();
         refuse(

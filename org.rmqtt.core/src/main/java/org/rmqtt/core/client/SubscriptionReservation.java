@@ -8,7 +8,6 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionSpace;
 import org.rmqtt.state.Command;
-import org.rmqtt.state.InnerIds;
 
 /** The memory for the filters of one command, while that is in flight. Confined to the session's loop. */
 final class SubscriptionReservation {
@@ -20,7 +19,7 @@ final class SubscriptionReservation {
     /** Reserves memory for as many filters as fit. A filter that the session has already needs none. */
     SubscriptionReservation(Session session, List<Command.Filter> wanted) {
         memory = session.context().delivery().memory().budget();
-        if (InnerIds.isReserved(session.clientId())) {
+        if (session.kind().isInternal()) {
             return;
         }
         long all = 0;

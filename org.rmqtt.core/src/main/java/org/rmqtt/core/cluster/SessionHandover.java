@@ -19,7 +19,6 @@ import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.InboxPlace;
-import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +77,7 @@ final class SessionHandover {
         for (Session session : parts.registry().all()) {
             ClientRecord client = replica.client(session.clientId());
             InboxPlace place = client == null || !self.equals(client.owner()) ? null : client.inbox();
-            Long heir = place == null || InnerIds.isBoundToNode(session.clientId())
+            Long heir = place == null || session.kind().isBoundToNode()
                     ? null
                     : heir(place, capacity).orElse(null);
             if (heir == null || place == null) {

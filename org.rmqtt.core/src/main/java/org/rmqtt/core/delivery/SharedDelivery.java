@@ -8,6 +8,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.limits.capacity.Resource;
 import org.rmqtt.core.routing.FilterRoutes;
@@ -173,7 +174,7 @@ public final class SharedDelivery {
                     if (member == null) {
                         return false;
                     }
-                    if (InnerIds.peerOfLink(member.clientId()) < 0) {
+                    if (!(SessionKind.of(member.clientId()) instanceof SessionKind.PeerQueue)) {
                         hand(message, member, waiting, 0);
                     } else {
                         // it may have been in that queue before, whose duplicate filter would drop it

@@ -3,11 +3,11 @@ package org.rmqtt.core.node;
 import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.Obligation;
 
 /** What a node owns in one log, said so that it can go into another. */
@@ -19,7 +19,7 @@ public final class Imports {
         /** Whether nobody stores the QoS 1 and 2 messages for this client while its node is down. */
         public boolean missesMessages() {
             return client.inbox() == null
-                    && !InnerIds.isReserved(client.clientId())
+                    && !SessionKind.of(client.clientId()).isInternal()
                     && filters.stream().anyMatch(filter -> filter.options().qos() != QoS.AT_MOST_ONCE);
         }
 

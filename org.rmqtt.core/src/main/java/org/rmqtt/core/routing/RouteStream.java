@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.RouteListener;
-import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Subscription;
@@ -46,7 +46,8 @@ public final class RouteStream {
 
     private static void ifReported(ClientRecord client, Subscription subscription, Consumer<String> action) {
         String filter = subscription.matched();
-        if (!filter.startsWith(Subscription.NOTE) && !LinkIds.isLink(client.clientId())) {
+        if (!filter.startsWith(Subscription.NOTE)
+                && !SessionKind.of(client.clientId()).isSiteLink()) {
             action.accept(filter);
         }
     }

@@ -17,6 +17,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.ReportedCapacity;
 import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.core.limits.memory.Weight;
@@ -25,7 +26,6 @@ import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandCost;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.state.Subscription;
 
@@ -440,7 +440,7 @@ public final class RoutingTable implements StateObserver {
     private void count(ClientRecord client, Subscription subscription, int change) {
         if (subscription.route() instanceof LocalSubscription
                 && !subscription.matched().startsWith(Subscription.NOTE)
-                && InnerIds.peerOfLink(client.clientId()) < 0) {
+                && !(SessionKind.of(client.clientId()) instanceof SessionKind.PeerQueue)) {
             subscriptions.add(change);
             if (subscription.isShared()) {
                 sharedSubscriptions.add(change);

@@ -8,10 +8,10 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.limits.capacity.ReportedCapacity;
 import org.rmqtt.state.ClientRecord;
-import org.rmqtt.state.InnerIds;
 
 /** The members of one shared group of one filter, on all nodes. One thread writes; readers see an unchanging array. */
 public final class SharedGroup {
@@ -77,7 +77,7 @@ public final class SharedGroup {
         }
 
         private boolean isStandby() {
-            return options.retainHandling() == STANDBY && InnerIds.peerOfLink(clientId()) > 0;
+            return options.retainHandling() == STANDBY && SessionKind.of(clientId()) instanceof SessionKind.PeerQueue;
         }
 
         /** Whether it has room for a message, as far as this node knows. */
@@ -131,7 +131,7 @@ public final class SharedGroup {
     }
 
     private static boolean isQueue(String clientId) {
-        return InnerIds.workQueue(clientId).isPresent();
+        return SessionKind.of(clientId) instanceof SessionKind.WorkQueue;
     }
 
     /** The member that has this client identifier, or null. */

@@ -15,7 +15,7 @@ final class ClientQueuePolicy implements QueuePolicy {
 
     ClientQueuePolicy(Session session) {
         this.session = session;
-        this.isSiteLink = LinkIds.isLink(session.clientId());
+        this.isSiteLink = session.kind().isSiteLink();
     }
 
     @Override

@@ -4,8 +4,8 @@ import java.util.Locale;
 import org.rmqtt.api.deadletter.DeadLetterStore;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.state.InnerIds;
 
 /** Why messages were dropped, in enough detail to name the setting that prevents it. Plug-ins get the coarser {@link DropReason}. */
 public enum DropCause {
@@ -66,8 +66,9 @@ public enum DropCause {
 
     /** The keys of the broker and the MQTT properties that prevent such drops; empty if there are none. */
     String key(String clientId) {
-        if (InnerIds.nodeOfFeed(clientId) >= 0 && this != MEMORY) {
-            return keyOfFeed(clientId);
+        SessionKind kind = SessionKind.of(clientId);
+        if (kind instanceof SessionKind.Feed && this != MEMORY) {
+            return keyOfFeed(clientId, kind instanceof SessionKind.WorkQueue);
         }
         return switch (this) {
             case QUEUE_FULL -> "max_mqueue_len, mqtt.max_mqueue_bytes";
@@ -86,8 +87,7 @@ public enum DropCause {
         };
     }
 
-    private String keyOfFeed(String clientId) {
-        boolean isWorkQueue = InnerIds.workQueue(clientId).isPresent();
+    private String keyOfFeed(String clientId, boolean isWorkQueue) {
         String table = clientId.endsWith(DeadLetterStore.SUFFIX) ? "dead_letters" : "queue";
         return switch (this) {
             case QUEUE_FULL -> isWorkQueue ? "max_size, max_messages" : table + ".max_size, " + table + ".max_messages";

@@ -9,9 +9,9 @@ import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.MessageTime;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
-import org.rmqtt.state.InnerIds;
 
 /**
  * What the queue of a feed has beyond that of a client: bounds in bytes and age, and a count of its own of what it drops.
@@ -25,9 +25,7 @@ public final class FeedQueue implements QueuePolicy {
     private static final int MOST_IN_MEMORY = 65_536;
 
     private final Outbound outbound;
-    private final long node;
-    private final boolean isLink;
-    private final boolean isSiteLink;
+    private final SessionKind.Feed kind;
 
     /** Null unless it is a work queue. */
     private final LeaseWindow leases;
@@ -47,12 +45,10 @@ public final class FeedQueue implements QueuePolicy {
     /** The message that was queued last; it may have left the queue. */
     private Message newest;
 
-    FeedQueue(Outbound outbound, long node) {
+    FeedQueue(Outbound outbound, SessionKind.Feed kind) {
         this.outbound = outbound;
-        this.node = node;
-        this.isSiteLink = LinkIds.isLink(outbound.session().clientId());
-        this.isLink = InnerIds.peerOfLink(outbound.session().clientId()) > 0;
-        this.leases = InnerIds.workQueue(outbound.session().clientId()).isPresent() ? new LeaseWindow(outbound) : null;
+        this.kind = kind;
+        this.leases = kind instanceof SessionKind.WorkQueue ? new LeaseWindow(outbound) : null;
     }
 
     /** What a message counts for. */
@@ -145,10 +141,12 @@ public final class FeedQueue implements QueuePolicy {
     /** In a cluster, the queue of one node is for what is published there. */
     @Override
     public boolean wants(Message message, Share share) {
-        if (isSiteLink && LinkIds.hasCrossed(message.origin())) {
+        if (kind instanceof SessionKind.LinkFeed && LinkIds.hasCrossed(message.origin())) {
             return false;
         }
-        if (isLink || outbound.session().context().services().cluster().fetcher() != null) {
+        long node = kind.node();
+        if (kind instanceof SessionKind.PeerQueue
+                || outbound.session().context().services().cluster().fetcher() != null) {
             long from = message.origin().nodeId();
             // what is for one receiver goes on to where that is
             return from == node || from == 0 || share != null || DirectTopics.is(message.topic());

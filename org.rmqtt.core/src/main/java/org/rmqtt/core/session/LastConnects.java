@@ -10,9 +10,9 @@ import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.state.ClientRecord;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.LastConnect;
 import org.rmqtt.wire.LastConnectProto;
 
@@ -49,7 +49,7 @@ public final class LastConnects {
 
     /** The client of a stored CONNECT, with the default listener settings. It must not be used to authorize a client's request. */
     static ClientInfo client(String clientId, LastConnectProto last) {
-        if (InnerIds.isReserved(clientId)) {
+        if (SessionKind.of(clientId).isInternal()) {
             return BrokerMessages.unconnected(clientId, false);
         }
         return new ClientInfo(

@@ -16,12 +16,12 @@ import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.budget.WorkAccount;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
-import org.rmqtt.state.InnerIds;
 
 /**
  * Sends messages to one client: at once while the connection, the receive window and the rate limit allow it, and otherwise through a
@@ -77,9 +77,10 @@ public final class Outbound {
     Outbound(Session session) {
         this.session = session;
         this.memory = new SessionMemory(session);
-        long node = InnerIds.nodeOfFeed(session.clientId());
-        this.queuePolicy = node < 0 ? new ClientQueuePolicy(session) : new FeedQueue(this, node);
-        this.isMailbox = InnerIds.isMailbox(session.clientId());
+        this.queuePolicy = session.kind() instanceof SessionKind.Feed feed
+                ? new FeedQueue(this, feed)
+                : new ClientQueuePolicy(session);
+        this.isMailbox = session.kind() == SessionKind.Service.MAILBOX;
         this.capacity = new QueueCapacity(session);
         this.held = session.residence().isRecovering() ? new HeldMessages(this, true) : null;
     }

@@ -7,12 +7,12 @@ import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.journal.PendingMessage;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.limits.capacity.FullMarker;
 import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
-import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,9 +32,6 @@ final class QueueLimit {
 
     private final Outbound outbound;
 
-    /** Whether it is the queue for a peer in a broadcast cluster, which has no configured policy. */
-    private final boolean isLink;
-
     /** The publishers that wait until the marker is committed; null unless it is being added, or its excess raised. */
     private @Nullable List<PendingMessage> publishers;
 
@@ -49,7 +46,6 @@ final class QueueLimit {
 
     QueueLimit(Outbound outbound) {
         this.outbound = outbound;
-        this.isLink = InnerIds.peerOfLink(outbound.session().clientId()) >= 0;
     }
 
     private Session session() {
@@ -58,7 +54,10 @@ final class QueueLimit {
 
     /** Adds or removes the marker if the queue has reached or left its limit, and updates the excess in it. */
     void update() {
-        WhenFull policy = isLink ? WhenFull.DROP_OLDEST : outbound.queuePolicy().whenFull();
+        // the queue for a peer in a broadcast cluster has no configured policy
+        WhenFull policy = session().kind() instanceof SessionKind.PeerQueue
+                ? WhenFull.DROP_OLDEST
+                : outbound.queuePolicy().whenFull();
         if (isSubmitted || session().isEnded() || session().residence().isRecovering()) {
             return;
         }

@@ -232,7 +232,7 @@ final class RetainedDebt {
 
     private boolean sendAll() {
         Outbound outbound = session.outbound();
-        boolean isLink = LinkIds.isLink(session.clientId());
+        boolean isLink = session.kind().isSiteLink();
         long now = session.context().env().currentTimeMillis();
         for (Pending next = peek(account, now); next != null; next = peek(account, now)) {
             Message message = next.slot().cached();

@@ -20,6 +20,7 @@ import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.RecoveredContent;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.SessionNumbers;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.MergingRecipient;
@@ -36,6 +37,7 @@ import org.rmqtt.state.LastConnect;
 public final class Session extends MergingRecipient implements LocalClient {
     // lives as long as the session
     private final String clientId;
+    private final SessionKind kind;
     /** Null outside the tenants. It follows from the client id, so it needs no storage and no plug-in. */
     private final Tenant tenant;
 
@@ -74,6 +76,7 @@ public final class Session extends MergingRecipient implements LocalClient {
 
     private Session(String clientId, LoopContext context, long epoch, SessionResidence residence) {
         this.clientId = clientId;
+        this.kind = SessionKind.of(clientId);
         this.tenant = Tenant.of(clientId);
         this.context = context;
         this.epoch = epoch;
@@ -91,6 +94,11 @@ public final class Session extends MergingRecipient implements LocalClient {
     @Override
     public String clientId() {
         return clientId;
+    }
+
+    /** What the session is for; any thread. */
+    public SessionKind kind() {
+        return kind;
     }
 
     @Override

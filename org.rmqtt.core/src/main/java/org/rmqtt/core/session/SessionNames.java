@@ -1,6 +1,6 @@
 package org.rmqtt.core.session;
 
-import org.rmqtt.state.InnerIds;
+import org.rmqtt.core.kind.SessionKind;
 
 /** Names sessions and their owners for operators. */
 public final class SessionNames {
@@ -10,9 +10,10 @@ public final class SessionNames {
 
     /** What a session is, and its name. */
     public static String describe(String clientId) {
-        return InnerIds.workQueue(clientId)
-                .map(name -> "queue " + quote(name))
-                .orElseGet(() -> (InnerIds.isReserved(clientId) ? "internal session " : "client ") + quote(clientId));
+        SessionKind kind = SessionKind.of(clientId);
+        return kind instanceof SessionKind.WorkQueue queue
+                ? "queue " + quote(queue.name())
+                : (kind.isInternal() ? "internal session " : "client ") + quote(clientId);
     }
 
     /** Clients choose their names, and must not be able to forge a part of the log. */

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 public final class InnerIds {
     private static final String INNER = "$rmqtt/";
     private static final String MAILBOX = INNER + "mailbox/";
+    private static final String DELAYED = INNER + "delayed/";
     private static final String FEED = INNER + "feed/";
     private static final Pattern OF_FEED = Pattern.compile(Pattern.quote(FEED) + "(\\d{1,10})/(.+)", Pattern.DOTALL);
 
@@ -43,7 +44,12 @@ public final class InnerIds {
 
     /** That of the session which stores the delayed messages that a node of a cluster has accepted. */
     public static String delayed(long node) {
-        return INNER + "delayed/" + node;
+        return DELAYED + node;
+    }
+
+    /** Whether it is that of a store of delayed messages. */
+    public static boolean isDelayed(String clientId) {
+        return clientId.startsWith(DELAYED);
     }
 
     /** The name of the work queue that has this client id; empty for any other client. */
@@ -67,11 +73,6 @@ public final class InnerIds {
     /** That of a publisher. */
     public static String publisher(long node, String name, long number) {
         return INNER + "publisher/" + node + "/" + name + "/" + number;
-    }
-
-    /** Whether it is an internal session that serves one node, and so is of no use elsewhere while that node is up. */
-    public static boolean isBoundToNode(String clientId) {
-        return isReserved(clientId) && nodeOfFeed(clientId) != 0;
     }
 
     /** The node of a feed's queue; -1 for any other client. */

@@ -7,7 +7,7 @@ import org.rmqtt.api.broker.SpaceOwner.Data;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
-import org.rmqtt.state.InnerIds;
+import org.rmqtt.core.kind.SessionKind;
 
 /**
  * The two owners of an item.
@@ -35,7 +35,7 @@ public record Owners(SpaceOwner client, @Nullable SpaceOwner account) {
         SpaceOwner client = new SpaceOwner(data, SpaceOwner.Type.CLIENT, clientId);
         boolean hasUser = user != null && !user.isEmpty();
         String name = hasUser ? user : remote == null ? null : remote.substring(0, hostLength(remote));
-        if (name == null || name.isEmpty() || InnerIds.isReserved(clientId)) {
+        if (name == null || name.isEmpty() || SessionKind.of(clientId).isInternal()) {
             return new Owners(client, null);
         }
         Tenant tenant = Tenant.of(clientId);
