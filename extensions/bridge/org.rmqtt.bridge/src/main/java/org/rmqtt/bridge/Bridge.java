@@ -81,16 +81,23 @@ final class Bridge implements BridgeControl {
     Bridge(BridgePlugin plugin, BundleContext context, BrokerRuntime runtime, Table settings, Meters meters) {
         this.plugin = plugin;
         thread = thread(this::run, plugin.plugin() + "/" + settings.text("name"));
-        site = new Site(context, runtime, plugin.plugin(), settings, meters, () -> LockSupport.unpark(thread));
+        site = new Site(
+                context,
+                runtime,
+                plugin.plugin(),
+                plugin.options(),
+                settings,
+                meters,
+                () -> LockSupport.unpark(thread));
 
         List<Route> routes = plugin.routes(settings);
-        isIngress = routes.isEmpty() || site.isLink();
+        isIngress = routes.isEmpty() || site.options().hasDynamicFilters();
         FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
         outlet = new Outlet(site, routes, queue.maxAge(), System::nanoTime, new SplittableRandom());
         site.setOldestPending(outlet::oldestPendingMillis);
         feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
                 ? null
-                : site.isLink() && !routes.isEmpty()
+                : site.options().hasDynamicFilters() && !routes.isEmpty()
                         ? runtime.dynamicFeed(queue, outlet::offer)
                         : runtime.feed(queue, outlet::offer);
         site.setFeed(feed);

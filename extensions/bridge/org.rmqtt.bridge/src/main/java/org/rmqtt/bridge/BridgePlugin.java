@@ -75,6 +75,11 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     /** A link that is not open yet; on the thread that is going to use it. */
     protected abstract Link link(Site site);
 
+    /** How its bridges work. */
+    protected BridgeOptions options() {
+        return BridgeOptions.DEFAULT;
+    }
+
     /** What goes out by a bridge. */
     protected List<Route> routes(Table bridge) {
         return name.contains("-egress-")
@@ -243,7 +248,14 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
 
     @Override
     public void test(BundleContext context, BrokerRuntime broker, Map<String, Object> properties) throws IOException {
-        Site site = new Site(context, broker, name, testSettings(properties), new Meters(name + "/test"), () -> {})
+        Site site = new Site(
+                        context,
+                        broker,
+                        name,
+                        options(),
+                        testSettings(properties),
+                        new Meters(name + "/test"),
+                        () -> {})
                 .forTest();
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
@@ -269,7 +281,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         return name.contains("-ingress-")
                 ? Previews.incoming(bridge, message)
                 : Previews.outgoing(
-                        this, new Site(context, broker, name, bridge, new Meters(name + "/test"), () -> {}), message);
+                        this,
+                        new Site(context, broker, name, options(), bridge, new Meters(name + "/test"), () -> {}),
+                        message);
     }
 
     /** The settings with short timeouts, since somebody waits for the result. */

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.Publisher;
@@ -104,8 +105,17 @@ public final class Inlet {
 
     /** Publishes a message if an entry's expressions accept it. */
     public void take(Arrival arrival, Mapping mapping, String topic, QoS qos, boolean retain) {
+        take(arrival, mapping, topic, qos, retain, UnaryOperator.identity());
+    }
+
+    /** The same, after a function has changed the message. It returns null for a message that is to be left out. */
+    public void take(
+            Arrival arrival, Mapping mapping, String topic, QoS qos, boolean retain, UnaryOperator<Message> change) {
         try {
-            Message message = arrival.message(topic, qos, retain, expirySeconds);
+            Message message = change.apply(arrival.message(topic, qos, retain, expirySeconds));
+            if (message == null) {
+                return;
+            }
             if (Trail.isEcho(message) || site.trail().hasPassed(message)) {
                 site.meters().add(Meters.Count.LOOPED, 1);
                 return;
@@ -117,7 +127,8 @@ public final class Inlet {
                 return;
             }
             reserved.check(topic);
-            publish(site.isLink() ? message : site.trail().mark(mapping.reshape(message, results)), arrival.delay())
+            Message reshaped = mapping.reshape(message, results);
+            publish(site.options().marksLoops() ? site.trail().mark(reshaped) : reshaped, arrival.delay())
                     .thenRun(() -> {
                         site.meters().add(Meters.Count.RECEIVED, 1);
                         site.meters().waited(message.createdMillis());

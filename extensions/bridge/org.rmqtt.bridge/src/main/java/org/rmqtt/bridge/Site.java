@@ -31,6 +31,7 @@ public final class Site {
     private final BundleContext context;
     private final BrokerRuntime runtime;
     private final String plugin;
+    private final BridgeOptions options;
     private final Meters meters;
     private final Trail trail;
     private final Runnable wake;
@@ -49,6 +50,18 @@ public final class Site {
     private volatile Duration reconnectInterval;
 
     Site(BundleContext context, BrokerRuntime runtime, String plugin, Table settings, Meters meters, Runnable wake) {
+        this(context, runtime, plugin, BridgeOptions.DEFAULT, settings, meters, wake);
+    }
+
+    Site(
+            BundleContext context,
+            BrokerRuntime runtime,
+            String plugin,
+            BridgeOptions options,
+            Table settings,
+            Meters meters,
+            Runnable wake) {
+        this.options = options;
         this.context = context;
         this.runtime = runtime;
         this.plugin = plugin;
@@ -64,7 +77,7 @@ public final class Site {
 
     /** The same for a connection beside that of the bridge. */
     Site forTest() {
-        Site test = new Site(context, runtime, plugin, settings, meters, () -> {});
+        Site test = new Site(context, runtime, plugin, options, settings, meters, () -> {});
         test.node = "test" + node;
         return test;
     }
@@ -112,7 +125,17 @@ public final class Site {
         return plugin.contains("-egress-");
     }
 
-    /** Whether it is a link between sites. Its queue has no fixed filters, and its messages cross without a {@link Trail}. */
+    /** How the plug-in wants its bridges to work. */
+    public BridgeOptions options() {
+        return options;
+    }
+
+    /**
+     * Whether it is a link between sites.
+     *
+     * @deprecated ask {@link #options} for the behavior in question
+     */
+    @Deprecated
     public boolean isLink() {
         return plugin.equals(LinkIds.PLUGIN);
     }

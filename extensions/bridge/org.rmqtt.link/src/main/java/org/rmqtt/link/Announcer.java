@@ -66,6 +66,7 @@ final class Announcer {
     }
 
     private void begin(Table grant, List<RouteView> subscriptions) {
+        out.add(Announcement.FEATURES, List.of(Feature.own()));
         out.add(Announcement.OFFERED, grant.texts("out"));
         out.add(Announcement.SUBSCRIBED, local(subscriptions.stream().map(RouteView::text)));
         List<String> topics = grant.texts("in").stream().map(this::mount).toList();

@@ -1,20 +1,27 @@
 package org.rmqtt.link;
 
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -22,13 +29,14 @@ import java.util.function.IntConsumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.mqtt.SessionHandler;
 
 /**
  * One control connection of the dialing side. It receives the {@link Announcement}s, which on the data connection would wait behind its
  * backlog. Confined to the connection's loop, except for the methods that say otherwise.
  */
-final class ControlSession implements SessionHandler {
+final class ControlSession implements SessionHandler, DialerStage.Server {
 
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
     private static final int FILTER_BYTES = 100;
@@ -40,11 +48,14 @@ final class ControlSession implements SessionHandler {
     private final String clientId;
     private final Consumer<Set<String>> onInterest;
     private final IntConsumer onCount;
+    private final DialerStage stages;
+    private final Frames frames = new Frames();
     private final CompletableFuture<Greeting> greeting = new CompletableFuture<>();
     private final Set<String> offered = new HashSet<>();
     private final Set<String> subscribed = new HashSet<>();
     private final Set<String> interest = new HashSet<>();
-    private @Nullable Channel channel;
+    private volatile Set<Feature> features = Set.of();
+    private volatile @Nullable Channel channel;
     private long sequence;
     private long bytes;
     private volatile long receivedNanos;
@@ -55,7 +66,8 @@ final class ControlSession implements SessionHandler {
      * @param onInterest gets each complete interest of the server, and must not keep the set
      * @param onCount gets the number of the session's subscriptions, with each heartbeat
      */
-    ControlSession(String name, Consumer<Set<String>> onInterest, IntConsumer onCount) {
+    ControlSession(String name, Consumer<Set<String>> onInterest, IntConsumer onCount, DialerStage stages) {
+        this.stages = stages;
         this.onCount = onCount;
         this.clientId = LinkIds.PREFIX + name + "/" + UUID.randomUUID();
         this.onInterest = onInterest;
@@ -69,6 +81,45 @@ final class ControlSession implements SessionHandler {
     @Override
     public boolean isClean() {
         return true;
+    }
+
+    @Override
+    public List<UserProperty> connectProperties() {
+        return stages.connectProperties();
+    }
+
+    @Override
+    public boolean has(Feature feature) {
+        return features.contains(feature);
+    }
+
+    @Override
+    public CompletionStage<Void> send(byte[] content) {
+        Channel open = Objects.requireNonNull(channel);
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        try {
+            // always as a task, so that frames keep the order of the calls
+            open.eventLoop().execute(() -> write(open, content, written));
+        } catch (RejectedExecutionException e) {
+            written.completeExceptionally(e);
+        }
+        return written;
+    }
+
+    private void write(Channel open, byte[] content, CompletableFuture<Void> written) {
+        open.writeAndFlush(MqttMessageBuilders.publish()
+                        .topicName(Frames.TOPIC)
+                        .qos(MqttQoS.AT_MOST_ONCE)
+                        .payload(Unpooled.wrappedBuffer(frames.write(content)))
+                        .build())
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
+                .addListener(done -> {
+                    if (done.isSuccess()) {
+                        written.complete(null);
+                    } else {
+                        written.completeExceptionally(done.cause());
+                    }
+                });
     }
 
     @Override
@@ -92,23 +143,34 @@ final class ControlSession implements SessionHandler {
                 for (String item : Announcement.read(ByteBufUtil.getBytes(publish.payload()), sequence++)) {
                     apply(item.charAt(0), item.substring(1));
                 }
+            } else if (publish.variableHeader().topicName().equals(Frames.TOPIC)) {
+                stages.frameReceived(frames.read(ByteBufUtil.getBytes(publish.payload())));
             }
         } catch (IOException e) {
             greeting.completeExceptionally(e);
             throw e;
         }
-        if (publish.fixedHeader().qosLevel() == MqttQoS.AT_LEAST_ONCE) {
+        acknowledge(publish);
+        return true;
+    }
+
+    /** A stray message, such as one of an auto-subscription, would otherwise occupy the in-flight window. The bridge answers PUBREL. */
+    private void acknowledge(MqttPublishMessage publish) {
+        MqttQoS qos = publish.fixedHeader().qosLevel();
+        if (qos != MqttQoS.AT_MOST_ONCE) {
+            MqttMessageType type = qos == MqttQoS.AT_LEAST_ONCE ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
             Objects.requireNonNull(channel)
-                    .write(MqttMessageBuilders.pubAck()
-                            .packetId(publish.variableHeader().packetId())
-                            .build())
+                    .write(new MqttMessage(
+                            new MqttFixedHeader(type, false, MqttQoS.AT_MOST_ONCE, false, 0),
+                            MqttMessageIdVariableHeader.from(
+                                    publish.variableHeader().packetId())))
                     .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
         }
-        return true;
     }
 
     private void apply(char kind, String text) throws IOException {
         switch (kind) {
+            case Announcement.FEATURES -> features = Feature.parse(text);
             case Announcement.OFFERED -> add(offered, text);
             case Announcement.SUBSCRIBED -> add(subscribed, text);
             case Announcement.ADDED -> add(interest, text);

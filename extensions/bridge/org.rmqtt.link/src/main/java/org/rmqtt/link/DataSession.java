@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
@@ -11,9 +12,12 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy
 import io.netty.handler.codec.mqtt.MqttUnsubAckMessage;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.mqtt.SessionHandler;
 
@@ -26,11 +30,13 @@ final class DataSession implements SessionHandler {
     private final Site site;
     private final String clientId;
     private final RetainedCopies copies;
+    private final DialerStage stages;
     private volatile Set<String> listed = Set.of();
     private volatile @Nullable RemoteSubscriptions subscriptions;
     private volatile @Nullable FilterSet serverInterest;
 
-    DataSession(LinkContext context, Site site) {
+    DataSession(LinkContext context, Site site, DialerStage stages) {
+        this.stages = stages;
         this.site = site;
         this.clientId = LinkIds.PREFIX + site.settings().text("name");
         this.copies = new RetainedCopies(context, clientId, this::subscribed);
@@ -107,6 +113,31 @@ final class DataSession implements SessionHandler {
         }
         site.wake();
         return true;
+    }
+
+    @Override
+    public List<UserProperty> connectProperties() {
+        return stages.connectProperties();
+    }
+
+    @Override
+    public @Nullable CompletionStage<?> delay(MqttPublishMessage packet) {
+        return stages.delay(packet);
+    }
+
+    @Override
+    public @Nullable Message incoming(Message message) {
+        return stages.incoming(message);
+    }
+
+    @Override
+    public boolean sends(Message message) {
+        return stages.sends(message);
+    }
+
+    @Override
+    public Message outgoing(Message message) {
+        return stages.outgoing(message);
     }
 
     @Override

@@ -18,6 +18,7 @@ final class Dialer implements Link {
     private final LinkContext context;
     private final Site site;
     private final List<String> out;
+    private final DialerStage stages;
     private final DataSession session;
     private final Link data;
     private @Nullable Control control;
@@ -27,7 +28,8 @@ final class Dialer implements Link {
         this.context = context;
         this.site = site;
         this.out = BridgeSettings.topics(site.settings(), false);
-        this.session = new DataSession(context, site);
+        this.stages = DialerStages.of(context, site);
+        this.session = new DataSession(context, site, stages);
         this.data = SessionHandler.link(site, session);
     }
 
@@ -39,7 +41,7 @@ final class Dialer implements Link {
         }
         // first, so that no message goes to a server that has not granted the link
         ControlSession announcements =
-                new ControlSession(site.settings().text("name"), this::setServerInterest, session::counted);
+                new ControlSession(site.settings().text("name"), this::setServerInterest, session::counted, stages);
         Link connection = SessionHandler.link(site, announcements);
         control = new Control(announcements, connection);
         connection.open();
@@ -49,6 +51,7 @@ final class Dialer implements Link {
             Set<String> in = Interest.intersect(greeting.offered(), BridgeSettings.topics(site.settings(), true));
             interest = context.filters().watch(List.copyOf(in), site::wake);
             session.begin(greeting.subscribed());
+            stages.opening(announcements);
             data.open();
         }
     }
@@ -70,6 +73,7 @@ final class Dialer implements Link {
         if (filters != null) {
             session.reconcile(filters);
         }
+        stages.flush();
         data.flush();
     }
 
@@ -110,6 +114,7 @@ final class Dialer implements Link {
                 control.connection.close();
                 control = null;
             }
+            stages.closed();
         }
     }
 }

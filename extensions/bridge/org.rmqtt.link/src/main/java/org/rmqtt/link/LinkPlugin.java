@@ -29,6 +29,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
+import org.rmqtt.bridge.BridgeOptions;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Route;
@@ -126,6 +127,16 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** The sides never pass on what has crossed, and are brokers of this kind. */
+    @Override
+    protected BridgeOptions options() {
+        return new BridgeOptions(
+                /* marksLoops= */ false,
+                /* hasDynamicFilters= */ true,
+                /* synchronizesRetained= */ false,
+                /* downgradesQos= */ false);
     }
 
     @Override

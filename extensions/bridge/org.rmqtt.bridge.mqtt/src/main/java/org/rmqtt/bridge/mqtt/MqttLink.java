@@ -105,10 +105,9 @@ final class MqttLink implements Link {
         transport = new Transport(ServerUrl.of(settings));
         notifications = new Notifications(site, clientId);
         retained = new TwoWayRetained(site, clientId);
-        sending = new Sending(site, isV5, retained, clock, topic -> handler == null || handler.retainsOutgoing(topic));
+        sending = new Sending(site, isV5, retained, clock, handler);
         loops = new LoopGuard(site, sending.hasRules(), isFetchedFrom);
-        receiving = new Receiving(
-                site, clientId, isV5, retained, loops, topic -> handler == null || handler.retainsIncoming(topic));
+        receiving = new Receiving(site, clientId, isV5, retained, loops, handler);
         isPrivate = !isV5 && settings.has("topics") && settings.flag("try_private");
     }
 
@@ -159,7 +158,9 @@ final class MqttLink implements Link {
         int keepAlive = (int) settings.duration("keepalive").toSeconds();
         List<ChannelHandler> handlers = transport.handlers(site);
         Line next = new Line(
-                Packets.connect(site, clientId, isClean, loops.isUpgraded(), notifications), keepAlive, notifies);
+                Packets.connect(site, clientId, isClean, loops.isUpgraded(), notifications, handler),
+                keepAlive,
+                notifies);
         handlers.addAll(isPrivate && !loops.isUpgraded() ? List.of(new PrivateBit()) : List.of());
         // a packet is held whole, and then copied
         handlers.addAll(
@@ -407,7 +408,7 @@ final class MqttLink implements Link {
                 case CONNACK -> accepted(context, ((MqttConnAckMessage) packet).variableHeader());
                 case PUBACK, PUBREC, PUBCOMP ->
                     answered(type, (MqttPubReplyMessageVariableHeader) packet.variableHeader(), context);
-                case PUBLISH -> receiving.published((MqttPublishMessage) packet);
+                case PUBLISH -> receiving.arrived((MqttPublishMessage) packet);
                 case PUBREL -> receiving.released(((MqttMessageIdVariableHeader) packet.variableHeader()).messageId());
                 case SUBACK -> {
                     if (!ready.isDone()) {

@@ -51,7 +51,12 @@ final class Packets {
 
     /** An upgraded CONNECT is one of MQTT 5 that asks for what the settings of MQTT 3 say. */
     static MqttMessage connect(
-            Site site, String clientId, boolean isClean, boolean isUpgraded, Notifications notifications) {
+            Site site,
+            String clientId,
+            boolean isClean,
+            boolean isUpgraded,
+            Notifications notifications,
+            SessionHandler handler) {
         Table settings = site.settings();
         MqttVersion version =
                 switch (settings.text("mqtt_ver")) {
@@ -70,17 +75,21 @@ final class Packets {
         if (settings.has("password")) {
             connect.password(settings.text("password").getBytes(UTF_8));
         }
-        if (site.isTest()) {
-            return connect.build();
-        }
         MqttProperties properties = new MqttProperties();
+        if (handler != null) {
+            handler.connectProperties()
+                    .forEach(user -> properties.add(new MqttProperties.UserProperty(user.name(), user.value())));
+        }
+        if (site.isTest()) {
+            return connect.properties(properties).build();
+        }
         Duration expiry = isUpgraded || settings.below("v5").isEmpty()
                 ? Duration.ofDays(1)
                 : settings.duration("v5.session_expiry_interval");
         put(
                 properties,
                 MqttProperties.SESSION_EXPIRY_INTERVAL,
-                (isUpgraded || site.isLink()) && isClean ? 0 : expiry.toSeconds());
+                (isUpgraded || handler != null) && isClean ? 0 : expiry.toSeconds());
         put(properties, MqttProperties.RECEIVE_MAXIMUM, settings.number("v5.receive_maximum"));
         put(properties, MqttProperties.MAXIMUM_PACKET_SIZE, Math.min(LARGEST, settings.size("v5.maximum_packet_size")));
         put(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, settings.number("v5.topic_alias_maximum"));

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.Parcel;
@@ -29,15 +30,17 @@ final class PublishWriter {
     /**
      * Appends a packet.
      *
+     * @param message that of the parcel, or one that replaces its payload and properties
      * @param flags the lower half of its first byte
      * @throws IllegalArgumentException if it has more than so many bytes; then nothing is appended
      */
-    void write(ByteBuf out, Parcel parcel, String topic, int flags, int packetId, long mostBytes) {
+    void write(ByteBuf out, Parcel parcel, Message message, String topic, int flags, int packetId, long mostBytes) {
         byte[] name = topic.getBytes(UTF_8);
-        byte[] payload = parcel.payload();
+        @SuppressWarnings("ReferenceEquality")
+        byte[] payload = message == parcel.message() ? parcel.payload() : message.payload();
         properties.clear();
         if (isV5) {
-            properties(parcel);
+            properties(parcel, message);
         }
         int ofProperties = properties.readableBytes();
         long rest = 2L
@@ -62,14 +65,14 @@ final class PublishWriter {
         out.writeBytes(payload);
     }
 
-    private void properties(Parcel parcel) {
-        MessageProperties its = parcel.message().properties();
+    private void properties(Parcel parcel, Message message) {
+        MessageProperties its = message.properties();
         if (its.payloadIsUtf8()) {
             properties.writeByte(MqttProperties.PAYLOAD_FORMAT_INDICATOR).writeByte(1);
         }
         if (its.hasExpiry()) {
             properties.writeByte(MqttProperties.PUBLICATION_EXPIRY_INTERVAL).writeInt((int)
-                    parcel.message().remainingExpirySeconds(System.currentTimeMillis()));
+                    message.remainingExpirySeconds(System.currentTimeMillis()));
         }
         if (parcel.contentType() != null) {
             texts(MqttProperties.CONTENT_TYPE, parcel.contentType());

@@ -25,16 +25,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Site;
 
 /** The subscriptions of a link, and what comes by them: acknowledged when the broker has it. Confined to the loop of the connection. */
-final class Receiving {
+final class Receiving implements HeldMessages.Receiver {
     private static final long AGAIN_SECONDS = 5;
 
     private record Answers(CompletableFuture<Void> after, List<MqttMessage> packets) {}
@@ -57,10 +58,11 @@ final class Receiving {
     private final TwoWayRetained retained;
     private final RetainedFetches fetches = new RetainedFetches();
     private final LoopGuard loops;
-    private final Predicate<String> mayRetain;
 
-    /** Whether a {@link SessionHandler} subscribes, within the filters of the rules. */
-    private final boolean isLink;
+    /** It subscribes, within the filters of the rules. Null unless it is a link between sites. */
+    private final SessionHandler handler;
+
+    private final UnaryOperator<Message> change;
 
     private volatile String trouble = "";
 
@@ -78,15 +80,18 @@ final class Receiving {
     private boolean isEnding;
     private int asked;
 
+    /** Null without a handler. */
+    private HeldMessages held;
+
     Receiving(
             Site site,
             String clientId,
             boolean isV5,
             TwoWayRetained retained,
             LoopGuard loops,
-            Predicate<String> mayRetain) {
-        this.mayRetain = mayRetain;
-        this.isLink = site.isLink();
+            SessionHandler handler) {
+        this.handler = handler;
+        this.change = handler == null ? UnaryOperator.identity() : handler::incoming;
         this.retained = retained;
         this.loops = loops;
         this.settings = site.settings();
@@ -105,7 +110,7 @@ final class Receiving {
     private void beginSession() {
         unreleased.clear();
         unsubscribed.clear();
-        if (isLink) {
+        if (handler != null) {
             return;
         }
         // from the top, which messages come to last
@@ -158,6 +163,7 @@ final class Receiving {
         channel = newChannel;
         server = MqttLink.address(channel);
         inlet = newInlet;
+        held = handler == null ? null : new HeldMessages(channel, handler, this);
         hasIds = isV5 && Packets.number(ack.properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER_AVAILABLE, 1) == 1;
         isEnding = false;
         aliases.clear();
@@ -241,7 +247,16 @@ final class Receiving {
         }
     }
 
-    void published(MqttPublishMessage packet) throws IOException {
+    void arrived(MqttPublishMessage packet) throws IOException {
+        if (held == null) {
+            published(packet);
+        } else {
+            held.add(packet);
+        }
+    }
+
+    @Override
+    public void published(MqttPublishMessage packet) throws IOException {
         // what is not acknowledged comes again, and QoS 0 does not
         if (isEnding && packet.fixedHeader().qosLevel() != MqttQoS.AT_MOST_ONCE) {
             return;
@@ -307,13 +322,13 @@ final class Receiving {
     private void take(Arrival arrival, InRule rule, String remoteTopic, QoS qos, boolean retain) {
         String topic = rule.topic().apply(remoteTopic);
         QoS localQos = rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos());
-        if (!retain || !mayRetain.test(topic)) {
-            inlet.take(arrival, rule.mapping(), topic, localQos, false);
+        if (!retain || (handler != null && !handler.retainsIncoming(topic))) {
+            inlet.take(arrival, rule.mapping(), topic, localQos, false, change);
             return;
         }
         retained.received(topic, arrival.payload(), () -> fetch(carriers.get(rule), remoteTopic), isSuperseded -> {
             if (!isSuperseded || !hasSubAck) {
-                inlet.take(arrival, rule.mapping(), topic, localQos, !isSuperseded);
+                inlet.take(arrival, rule.mapping(), topic, localQos, !isSuperseded, change);
             }
         });
     }
@@ -324,7 +339,8 @@ final class Receiving {
     }
 
     /** All that has come is read. */
-    void readComplete() {
+    @Override
+    public void readComplete() {
         if (!answers.isEmpty() || !channel.config().isAutoRead()) {
             CompletableFuture<Void> taken = inlet.taken();
             waiting.add(new Answers(taken, answers));
@@ -340,7 +356,7 @@ final class Receiving {
             waiting.remove().packets.forEach(channel::write);
         }
         channel.flush();
-        if (waiting.isEmpty()) {
+        if (waiting.isEmpty() && (held == null || !held.isFull())) {
             channel.config().setAutoRead(true);
         }
     }

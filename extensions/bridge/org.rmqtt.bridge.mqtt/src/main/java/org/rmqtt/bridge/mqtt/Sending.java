@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
@@ -64,7 +63,10 @@ final class Sending {
     private final List<OutRule> rules;
     private final PublishWriter writer;
     private final TwoWayRetained retained;
-    private final Predicate<String> mayRetain;
+
+    /** Null unless it is a link between sites. */
+    private final SessionHandler handler;
+
     // with open addressing, consecutive packet identifiers would make each removal scan the whole window
     private final Map<Integer, Flight> flights = new LinkedHashMap<>();
 
@@ -106,14 +108,14 @@ final class Sending {
     /** Null unless it is a link between sites. */
     private ByteWindow byteWindow;
 
-    Sending(Site site, boolean isV5, TwoWayRetained retained, LongSupplier clock, Predicate<String> mayRetain) {
-        this.mayRetain = mayRetain;
+    Sending(Site site, boolean isV5, TwoWayRetained retained, LongSupplier clock, SessionHandler handler) {
+        this.handler = handler;
         this.clock = clock;
         this.retained = retained;
         this.site = site;
         this.isV5 = isV5;
         rules = OutRule.of(site.settings(), site.isEgress());
-        writer = new PublishWriter(isV5, !site.isLink());
+        writer = new PublishWriter(isV5, site.options().marksLoops());
     }
 
     boolean hasRules() {
@@ -141,7 +143,7 @@ final class Sending {
                 0xFFFF - EXACT_IDS - RetainedFetches.MAX_IN_FLIGHT - 1);
         mostBytes = Math.min(
                 Packets.LARGEST, Packets.number(ack.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Packets.LARGEST));
-        if (openExact + leftovers > 0 && !site.isLink() && qos2.failed()) {
+        if (openExact + leftovers > 0 && site.options().downgradesQos() && qos2.failed()) {
             LOG.warn(
                     "Bridge {} sends QoS 2 messages with QoS 1 from now on: the server did not acknowledge QoS 2 on two connections; set max_qos = 1 if it does not support it",
                     site.name());
@@ -243,6 +245,10 @@ final class Sending {
             parcel.looped();
             return true;
         }
+        if (flight == null && handler != null && !handler.sends(message)) {
+            parcel.filtered();
+            return true;
+        }
         if (flight == null && qos != QoS.AT_MOST_ONCE) {
             flight = new Flight(parcel, freeId(qos), qos);
             if (wasRejected) {
@@ -253,7 +259,7 @@ final class Sending {
         boolean retain = retains
                 && Objects.requireNonNullElse(rule.retain(), message.retain())
                 && !(rule.isTwoWay() && retained.isOvertaken(message))
-                && mayRetain.test(topic);
+                && (handler == null || handler.retainsOutgoing(topic));
         int flags = qos.value() << 1 | (retain ? 1 : 0);
         try {
             write(parcel, flight, topic, flags);
@@ -378,6 +384,7 @@ final class Sending {
             writer.write(
                     out,
                     parcel,
+                    handler == null ? parcel.message() : handler.outgoing(parcel.message()),
                     topic,
                     (flight != null && flight.isSuperseded ? flags & ~1 : flags)
                             | (flight != null && flight.isKnown ? 8 : 0),

@@ -2,8 +2,14 @@ package org.rmqtt.bridge.mqtt;
 
 import io.netty.channel.Channel;
 import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jetbrains.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
 
@@ -28,6 +34,11 @@ public interface SessionHandler {
     /** Whether the session ends with its connection. */
     boolean isClean();
 
+    /** The User Properties of the next CONNECT. */
+    default List<UserProperty> connectProperties() {
+        return List.of();
+    }
+
     /** The server has accepted a connection. Called on its loop. */
     void connected(Channel channel);
 
@@ -38,6 +49,34 @@ public interface SessionHandler {
      * @throws IOException to end the connection
      */
     boolean consume(MqttMessage packet) throws IOException;
+
+    /**
+     * Delays an incoming message, and all behind it. The server gets no acknowledgement meanwhile, and other packets pass. Called on the
+     * connection's loop, also for a retransmission.
+     *
+     * @return null if the message may go on; otherwise it is asked again when the stage completes, and a failure ends the connection
+     */
+    default @Nullable CompletionStage<?> delay(MqttPublishMessage packet) {
+        return null;
+    }
+
+    /** An incoming message as it is to be published; null to acknowledge and drop it. Called on the connection's loop. */
+    default @Nullable Message incoming(Message message) {
+        return message;
+    }
+
+    /** Whether a message at the head of the queue is still to be sent. Called on the bridge's thread; it must not block. */
+    default boolean sends(Message message) {
+        return true;
+    }
+
+    /**
+     * An outgoing message with the payload and the User Properties that it has on the wire. Called on the bridge's thread for each
+     * transmission; it must not block. A packet that it writes to the channel precedes the message.
+     */
+    default Message outgoing(Message message) {
+        return message;
+    }
 
     /** Whether an incoming message keeps its RETAIN flag. Any thread. */
     default boolean retainsIncoming(String topic) {

@@ -67,7 +67,7 @@ final class TwoWayRetained {
         this.site = site;
         this.clientId = clientId;
         filters = OutRule.of(site.settings(), site.isEgress()).stream()
-                .filter(rule -> rule.isTwoWay() && !site.isLink())
+                .filter(rule -> rule.isTwoWay() && site.options().synchronizesRetained())
                 .map(rule -> rule.route().filter())
                 .toList();
         hasSentRetained = !site.settings().flag("sync_retained");
