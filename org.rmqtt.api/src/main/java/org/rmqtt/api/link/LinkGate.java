@@ -2,6 +2,7 @@ package org.rmqtt.api.link;
 
 import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
@@ -18,4 +19,13 @@ public interface LinkGate {
 
     /** The limits of an authenticated client, which take precedence over those of client limiters. */
     ClientLimits limits(ClientInfo client);
+
+    /**
+     * Begins a connection of an authenticated client, before it claims its session. The connection is closed when this service goes.
+     *
+     * @param client has its mounted client id
+     */
+    default LinkConnection open(ClientInfo client, Connect connect) {
+        return LinkConnection.UNRESTRICTED;
+    }
 }

@@ -71,6 +71,9 @@ final class AccessReview {
 
     /** Does nothing if nothing has changed. */
     void look() {
+        if (client.link() != null) {
+            client.link().review();
+        }
         Hooks hooks = client.context().services().hooks();
         boolean haveUsersChanged = usersVersion != hooks.authenticators().version();
         if (client.isOpen() && haveUsersChanged) {
@@ -132,7 +135,7 @@ final class AccessReview {
         } else {
             later();
         }
-        if (client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)) {
+        if (client.link() == null && client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)) {
             client.session().outbound().allowAll();
             checked();
             return;

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.overload.PendingResult;
@@ -44,6 +45,9 @@ final class Authorization {
     /** Null without one. The client above and all requests have its local names. */
     private Tenant tenant;
 
+    /** Null unless the client is a link, whose grant bounds what any rule allows. */
+    private LinkGuard link;
+
     private KeptVerdicts kept;
     private int version;
     private int stamp;
@@ -76,6 +80,10 @@ final class Authorization {
 
     void setThrottleReporter(ThrottleReporter reporter) {
         throttled = reporter;
+    }
+
+    void setLink(LinkGuard guard) {
+        link = guard;
     }
 
     /** The client as the hooks that decide see it. */
@@ -153,6 +161,10 @@ final class Authorization {
             Predicate<String> one = readable(each, client);
             all = one == null ? all : all == null ? one : all.and(one);
         }
+        if (all != null && link != null) {
+            Predicate<String> own = topic -> topic.startsWith(LinkIds.PREFIX);
+            all = own.or(all);
+        }
         return all == null || tenant == null ? all : onMountedTopics(tenant, all);
     }
 
@@ -199,8 +211,16 @@ final class Authorization {
         return tenant == null && Tenant.isMounted(topic) && !client.superuser();
     }
 
+    /** Null unless the client is a link whose grant excludes the request. */
+    private Permission linkRefusal(Authorizer.Action action, String topic) {
+        return link == null ? null : link.refusal(action, topic);
+    }
+
     /** Whether it is known without asking that the client may subscribe to a valid filter. */
     boolean isAllowed(String filter) {
+        if (linkRefusal(Authorizer.Action.SUBSCRIBE, filter) != null) {
+            return false;
+        }
         if (isOpen(Authorizer.Action.SUBSCRIBE)) {
             return !isReserved(filter);
         }
@@ -213,6 +233,9 @@ final class Authorization {
 
     /** Whether it is known without asking that a message may be published. */
     boolean isAllowed(Message message) {
+        if (linkRefusal(Authorizer.Action.PUBLISH, message.topic()) != null) {
+            return false;
+        }
         if (isOpen(Authorizer.Action.PUBLISH)) {
             return !isReserved(message.topic());
         }
@@ -229,6 +252,10 @@ final class Authorization {
      * @return the answer, or null if it comes later
      */
     Permission decide(Request request, Consumer<Permission> onLater) {
+        Permission outside = linkRefusal(request.action, request.topic);
+        if (outside != null) {
+            return outside;
+        }
         if (isOpen(request.action) && !isReserved(request.topic)) {
             return Permission.UNDISPUTED;
         }

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeoutException;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Auth;
@@ -83,6 +84,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     // set when it has been let in
     private Authorization authorization;
     private AccessReview review;
+
+    /** Null unless it is a link's connection. */
+    private LinkGuard link;
 
     /** Null without a tenant. */
     private TenantDecision.Member membership;
@@ -205,10 +209,31 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return review;
     }
 
+    /** Null unless it is a link's connection. */
+    LinkGuard link() {
+        return link;
+    }
+
+    void setLink(LinkGuard guard) {
+        link = guard;
+    }
+
+    @Override
+    public Message shownToLink(Message message) {
+        return link.onDeliver(message);
+    }
+
+    private void closeLink() {
+        if (link != null) {
+            link.onClosed();
+        }
+    }
+
     /** The authenticators have let the client in; the will may be null. */
     void letIn(ClientInfo info, AuthenticationChain.Outcome login, Authorization.Request will, int tenantsVersion) {
         authorization = nodeAccess().authorization(connection.loop(), info);
         authorization.setThrottleReporter(context.services().throttled());
+        authorization.setLink(link);
         review = new AccessReview(this, login, will, tenantsVersion);
     }
 
@@ -491,6 +516,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         if (authorization != null) {
             authorization.close();
         }
+        closeLink();
         if (state == State.CONNECTING) {
             if (cause instanceof TimeoutException) {
                 context().counters().add(Counter.HANDSHAKE_TIMEOUT);
@@ -566,6 +592,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
         contexts.connections(context.loop()).remove(this);
         subscribes.onClosed();
+        closeLink();
         context.clientEvents().disconnected(client, reason, detail);
         LOG.atDebug().addKeyValue(CLIENT_ID, name()).log("Client {} at {} disconnected: {}", name(), remote(), detail);
     }
@@ -631,6 +658,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** CONNECT is refused; nothing of a session was attached. */
     void refused() {
         state = State.CLOSED;
+        closeLink();
     }
 
     /** Once a second. */
@@ -641,6 +669,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             session.outbound().inflightMessages().prepareForPing(++secondsSincePing);
         }
         review.tick(nowMillis);
+        if (link != null) {
+            link.review();
+        }
         inbound.tick(keepAlive.timeoutNanos());
     }
 

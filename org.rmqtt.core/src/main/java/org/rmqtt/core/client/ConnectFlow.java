@@ -6,6 +6,7 @@ import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.Negotiated;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Auth;
@@ -228,6 +229,33 @@ final class ConnectFlow {
         if (!resolveTenant(login) || !applyLimits()) {
             return;
         }
+        if (Tenant.localView(info).clientId().startsWith(LinkIds.PREFIX)) {
+            admitLink(() -> authorize(login, tenantsVersion));
+        } else {
+            authorize(login, tenantsVersion);
+        }
+    }
+
+    private void admitLink(Runnable next) {
+        LinkGuard link = LinkGuard.open(client, info, connect);
+        if (link == null) {
+            refuse(LinkGuard.UNAVAILABLE);
+            return;
+        }
+        client.setLink(link);
+        link.admit(refusal -> {
+            if (closed) {
+                return;
+            }
+            if (refusal == null) {
+                next.run();
+            } else {
+                refuse(refusal);
+            }
+        });
+    }
+
+    private void authorize(AuthenticationChain.Outcome login, int tenantsVersion) {
         Authorization.Request request = connect.will() == null ? null : prepareWill(connect.will());
         if (request != null && will == null) {
             refuse(new Refusal(ReasonCode.TOPIC_NAME_INVALID, TenantBoundary.TOO_LONG));
@@ -355,6 +383,7 @@ final class ConnectFlow {
 
     private boolean needsSubscriptionCheck() {
         return !client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
+                || client.link() != null
                 || !services().hooks().filterInterceptors().isEmpty()
                 || client.context().delivery().backlog().isOn();
     }
@@ -557,6 +586,9 @@ final class ConnectFlow {
         Refusal meanwhile = closure != null
                 ? closure
                 : AuthenticationChain.barred(services().hooks(), info);
+        if (meanwhile == null && client.link() != null) {
+            meanwhile = client.link().revocation();
+        }
         if (meanwhile != null) {
             sessionClaim.abandon(expiry);
             refuse(meanwhile);
@@ -590,6 +622,9 @@ final class ConnectFlow {
         LOG.atDebug()
                 .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
                 .log("Client {} at {} connected, epoch {}", info.clientId(), client.remote(), claim.epoch());
+        if (client.link() != null) {
+            client.link().onConnected();
+        }
         claimed.outbound().restrict(client.authorization().readable(), claim.inheritedMillis());
         if (inherited == null) {
             claimed.outbound().allowAll();

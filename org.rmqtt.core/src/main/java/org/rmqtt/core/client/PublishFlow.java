@@ -170,6 +170,42 @@ final class PublishFlow {
     }
 
     private void receive(Message message, int packetId) {
+        LinkGuard link = client.link();
+        if (link == null) {
+            check(message, packetId);
+        } else {
+            receiveFromLink(link, message, packetId);
+        }
+    }
+
+    private void receiveFromLink(LinkGuard link, Message message, int packetId) {
+        Interception answer = link.onPublish(message);
+        if (answer instanceof Interception.Proceed) {
+            check(message, packetId);
+        } else if (answer instanceof Interception.Replace replacement) {
+            Message next = replacement.message();
+            check(next.number() == message.number() ? next : next.withNumber(message.number()), packetId);
+        } else if (answer instanceof Interception.Later later) {
+            Runnable again = () -> {
+                client.release(Hold.ANSWER);
+                if (client.isOpen()) {
+                    receiveFromLink(link, message, packetId);
+                }
+            };
+            client.hold(Hold.ANSWER);
+            PluginAnswers.on(context.loop(), later.stage(), value -> again.run(), failure -> again.run());
+        } else if (answer instanceof Interception.Refuse refusal
+                && refusal.reason().isError()) {
+            refuse(new Incoming(message, message.qos(), packetId, NOW), refusal);
+        } else {
+            if (message.qos() == QoS.EXACTLY_ONCE) {
+                session.unreleased().add(packetId);
+            }
+            routing.acknowledge(message.qos(), packetId, ReasonCode.SUCCESS, null, null);
+        }
+    }
+
+    private void check(Message message, int packetId) {
         String invalid = TopicCheck.refusal(policy, message.topic());
         if (invalid != null) {
             routing.refuse(message, message.qos(), packetId, ReasonCode.TOPIC_NAME_INVALID, invalid);

@@ -102,7 +102,10 @@ final class SubscribeFlow {
     /** Subscribes what plug-ins want, before anything is read of the client. */
     void onConnected() {
         Hooks hooks = context.services().hooks();
-        if (hooks.autoSubscribers().isEmpty() || connection.info().isInner() || !client.isOpen()) {
+        if (hooks.autoSubscribers().isEmpty()
+                || connection.info().isInner()
+                || client.link() != null
+                || !client.isOpen()) {
             return;
         }
         List<Subscribe.Entry> entries = new ArrayList<>();
@@ -154,7 +157,21 @@ final class SubscribeFlow {
         while (pending.next < pending.slices.end()) {
             int place = pending.next++;
             Subscribe.Entry entry = pending.packet.entries().get(place);
-            String text = rewrite(entry.filter());
+            String local =
+                    client.link() == null ? entry.filter() : client.link().onFilter(entry.filter(), false);
+            if (local == null) {
+                context.counters().add(Counter.SUBSCRIBE_AUTH_ERROR);
+                client.denied(
+                        new Authorization.Request(
+                                Authorizer.Action.SUBSCRIBE,
+                                entry.filter(),
+                                entry.options().qos(),
+                                false),
+                        LinkGuard.OUTSIDE_GRANT);
+                pending.codes[place] = ReasonCode.NOT_AUTHORIZED;
+                continue;
+            }
+            String text = rewrite(local);
             Optional<TopicFilter> filter =
                     pending.packet.packetId() == AUTOMATIC ? TopicFilter.parse(text) : parse(text);
             ReasonCode refusal = filter.isEmpty()
@@ -169,8 +186,9 @@ final class SubscribeFlow {
         submit(pending);
     }
 
+    /** A link mirrors the other side's filters, which that side has rewritten already. */
     private String rewrite(String filter) {
-        return connection.info().isInner()
+        return connection.info().isInner() || client.link() != null
                 ? filter
                 : context.services().hooks().rewriteFilter(authorization.client(), filter);
     }
@@ -280,7 +298,9 @@ final class SubscribeFlow {
             pending.wanted.add(new Command.Filter(mounted, options.withQos(granted)));
             pending.places.add(place);
             String asked = pending.packet.entries().get(place).filter();
-            if ((!readsQueue || asked.startsWith("$share/")) && isRestored(asked, filter.text())) {
+            if (client.link() == null
+                    && (!readsQueue || asked.startsWith("$share/"))
+                    && isRestored(asked, filter.text())) {
                 session.rewritten().add(mounted.text(), mount(asked));
             } else {
                 session.forgetRewrite(mounted.text());
@@ -393,7 +413,11 @@ final class SubscribeFlow {
         pipeline.submit(new SubscriptionChange.Remove(filters), reply -> onUnsubscribed(removal, filters, reply));
     }
 
-    private String subscribedFor(String asked) {
+    private String subscribedFor(String written) {
+        String asked = client.link() == null ? written : client.link().onFilter(written, true);
+        if (asked == null) {
+            return DENIED;
+        }
         String known = session.rewrites() == 0 ? null : session.rewritten().filterOf(mount(asked));
         String filter = known == null ? mount(rewrite(asked)) : known;
         return authorization.acceptsFilter(authorization.local(filter), true) ? filter : DENIED;

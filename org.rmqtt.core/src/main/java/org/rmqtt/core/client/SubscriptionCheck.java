@@ -99,9 +99,10 @@ final class SubscriptionCheck {
         return isCertain;
     }
 
-    /** Whether the rules allow all. One to a reserved topic does not count: delivery never crosses a tenant's boundary. */
+    /** Whether the rules allow all. Delivery never crosses the boundary of a tenant or a grant, so those beyond it do not count. */
     boolean allowsAll() {
-        return denied.values().stream().allMatch(Permission.RESERVED::equals);
+        return denied.values().stream()
+                .allMatch(each -> each.equals(Permission.RESERVED) || each.equals(LinkGuard.OUTSIDE_GRANT));
     }
 
     /** How many there were. */
@@ -116,7 +117,10 @@ final class SubscriptionCheck {
         denied.forEach((subscription, permission) -> {
             client.denied(request(subscription), permission);
             client.context().counters().add(Counter.SUBSCRIPTION_REVOKED);
-            Runnable gone = session.outbound().withhold(subscription.filter());
+            // a grant is applied to each message, and other subscriptions may have brought some that are within it
+            Runnable gone = permission.equals(LinkGuard.OUTSIDE_GRANT)
+                    ? () -> {}
+                    : session.outbound().withhold(subscription.filter());
             Subscribing.unsubscribe(session, subscription.text()).thenAccept(existed -> {
                 if (existed) {
                     gone.run();

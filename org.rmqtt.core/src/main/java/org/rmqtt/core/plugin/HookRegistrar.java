@@ -137,6 +137,7 @@ public final class HookRegistrar {
 
     void removeLinkGate(ServiceReference<LinkGate> reference) {
         hooks.linkGates().remove(reference);
+        hooks.accessChanged();
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

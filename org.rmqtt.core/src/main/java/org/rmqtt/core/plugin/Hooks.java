@@ -157,15 +157,21 @@ public final class Hooks {
         return linkGates;
     }
 
+    /** The gate that is in effect, or null. */
+    public Guarded<LinkGate> linkGate() {
+        Guarded<LinkGate>[] gates = linkGates.all();
+        return gates.length == 0 ? null : gates[0];
+    }
+
     /** Why a client may not have the client id of a link; empty if it may, or has another id. */
     public Optional<AuthDecision.Deny> linkRefusal(ClientInfo client) {
         if (!client.clientId().startsWith(LinkIds.PREFIX)) {
             return Optional.empty();
         }
-        Guarded<LinkGate>[] gates = linkGates.all();
-        return gates.length == 0
+        Guarded<LinkGate> current = linkGate();
+        return current == null
                 ? NO_LINK_GATE
-                : gates[0].call(gate -> gate.refusal(client).map(HookResults::decision), NO_LINK_GATE);
+                : current.call(gate -> gate.refusal(client).map(HookResults::decision), NO_LINK_GATE);
     }
 
     /** The strategies for shared subscriptions. */
@@ -232,8 +238,8 @@ public final class Hooks {
         ClientLimits all = ClientLimits.NONE;
         if (client.clientId().startsWith(LinkIds.PREFIX)) {
             // the limits of an ordinary client would cut the link's queue
-            Guarded<LinkGate>[] gates = linkGates.all();
-            all = gates.length == 0 ? null : gates[0].callOrNull(gate -> Objects.requireNonNull(gate.limits(client)));
+            Guarded<LinkGate> current = linkGate();
+            all = current == null ? null : current.callOrNull(gate -> Objects.requireNonNull(gate.limits(client)));
             if (all == null) {
                 return null;
             }

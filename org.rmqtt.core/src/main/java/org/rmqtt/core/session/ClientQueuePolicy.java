@@ -33,7 +33,11 @@ final class ClientQueuePolicy implements QueuePolicy {
             seen = MessageTime.toMachine(seen, session.context().env());
         }
         Hooks hooks = session.context().services().hooks();
-        return hooks.deliveryInterceptors().isEmpty() ? seen : hooks.interceptDelivery(session.localClient(), seen);
+        if (!hooks.deliveryInterceptors().isEmpty()
+                && !(isSiteLink && seen.topic().startsWith(LinkIds.PREFIX))) {
+            seen = hooks.interceptDelivery(session.localClient(), seen);
+        }
+        return isSiteLink && seen != null ? session.connection().shownToLink(seen) : seen;
     }
 
     @Override

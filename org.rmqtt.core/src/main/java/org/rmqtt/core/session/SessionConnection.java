@@ -1,5 +1,6 @@
 package org.rmqtt.core.session;
 
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
 
 /** The connection that a session has now and then, as far as the session knows it. Confined to the session's loop. */
@@ -9,6 +10,9 @@ public interface SessionConnection {
 
     /** Whether the broker leaves the client's acknowledgements unread, for a reason of its own. */
     boolean isReadPaused();
+
+    /** Only for a link: an outgoing message as it is sent; null if the link's gate withholds it. */
+    Message shownToLink(Message message);
 
     /** Disconnects the client, and logs why; its session stays. */
     void expel(ReasonCode reason, String detail);

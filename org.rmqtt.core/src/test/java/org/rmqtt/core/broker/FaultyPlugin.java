@@ -17,12 +17,14 @@ import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.lease.QueueConsumer;
+import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.AutoSubscriber;
@@ -59,6 +61,7 @@ final class FaultyPlugin
                 EnhancedAuthenticator.Exchange,
                 FilterInterceptor,
                 Gatekeeper,
+                LinkConnection,
                 LinkGate,
                 MessageStore,
                 PublishInterceptor,
@@ -179,6 +182,51 @@ final class FaultyPlugin
     @Override
     public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
         return at("LinkGate.refusal", Optional.empty());
+    }
+
+    @Override
+    public LinkConnection open(ClientInfo client, Connect connect) {
+        return at("LinkGate.open", this);
+    }
+
+    @Override
+    public CompletionStage<AuthDecision> admit() {
+        return at("LinkConnection.admit", completedFuture(AuthDecision.ALLOW));
+    }
+
+    @Override
+    public Optional<AuthDecision.Deny> revocation() {
+        return at("LinkConnection.revocation", Optional.empty());
+    }
+
+    @Override
+    public void onConnected() {
+        at("LinkConnection.onConnected");
+    }
+
+    @Override
+    public void onClosed() {
+        at("LinkConnection.onClosed");
+    }
+
+    @Override
+    public Interception onPublish(Message message) {
+        return at("LinkConnection.onPublish", Interception.PROCEED);
+    }
+
+    @Override
+    public Interception onDeliver(Message message) {
+        return at("LinkConnection.onDeliver", Interception.PROCEED);
+    }
+
+    @Override
+    public Optional<String> onFilter(String filter, boolean isUnsubscribe) {
+        return at("LinkConnection.onFilter", Optional.of(filter));
+    }
+
+    @Override
+    public boolean permits(Authorizer.Action action, String topic) {
+        return at("LinkConnection.permits " + action, true);
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.Nullable;
@@ -30,6 +31,7 @@ final class HookMatrix {
     private static final String FORBIDDEN = "NOT_AUTHORIZED NOT_AUTHORIZED 0";
     private static final String LEFT = "SUCCESS [SUCCESS] retained false sessions 0";
     private static final String CONSUMED = "1 [timeout, DISCONNECTED]";
+    private static final String LINKED = "SUCCESS 1 acknowledged";
     private static final String TOO_LONG = "x".repeat(70_000);
     private static final Message WILDCARD = FaultyPlugin.MESSAGE.withTopic("#");
     private static final List<Object> INVALID_DECISIONS = values(
@@ -108,6 +110,21 @@ final class HookMatrix {
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
             refuses("Gatekeeper.bars", HookScenarios::connect)
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
+            refuses("LinkConnection.admit", HookScenarios::connectAsLink)
+                    .invalid((Object) null)
+                    .async(stage -> stage, INVALID_DECISIONS),
+            refuses("LinkConnection.revocation", HookScenarios::connectAsLink)
+                    .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
+            row("LinkConnection.onConnected", HookScenarios::useLink, LINKED, "0 closed"),
+            harmless("LinkConnection.onClosed", HookScenarios::useLink, LINKED),
+            row("LinkConnection.onPublish", HookScenarios::useLink, LINKED, "SUCCESS 1 closed")
+                    .invalid(INVALID_INTERCEPTIONS.toArray()),
+            row("LinkConnection.onDeliver", HookScenarios::useLink, LINKED, "SUCCESS 0 closed")
+                    .invalid(null, Interception.replace(WILDCARD), Interception.later(new CompletableFuture<>())),
+            row("LinkConnection.onFilter", HookScenarios::useLink, LINKED, "NOT_AUTHORIZED 0 acknowledged")
+                    .invalid((Object) null),
+            row("LinkConnection.permits PUBLISH", HookScenarios::useLink, LINKED, "SUCCESS 1 closed"),
+            refuses("LinkGate.open", HookScenarios::connectAsLink).invalid((Object) null),
             refuses("LinkGate.limits", HookScenarios::connectAsLink).invalid((Object) null),
             refuses("LinkGate.refusal", HookScenarios::connectAsLink)
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),

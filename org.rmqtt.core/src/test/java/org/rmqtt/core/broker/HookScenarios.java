@@ -104,6 +104,22 @@ final class HookScenarios implements AutoCloseable {
         return reasonOf(request(new SteppedClient(node, 0), connect));
     }
 
+    /** Returns SUBACK, the number of deliveries and the reply to a PUBLISH, as far as the link stays connected. */
+    Supplier<String> useLink() {
+        SteppedClient link = new SteppedClient(node, 0);
+        String id = "$link/" + ++clients;
+        request(link, new Connect(MqttVersion.V5, id, true, 0, null, null, null, PropertySet.NONE));
+        String topic = "t" + clients;
+        String seen = link.isClosed() ? "" : subscribe(link, topic, QoS.AT_MOST_ONCE) + " ";
+        publish(connected(1), topic, "x", false);
+        seen += link.messages.size() + " ";
+        Publish packet = new Publish("u", new byte[0], QoS.AT_LEAST_ONCE, false, false, 2, MessageProperties.NONE);
+        String all = seen + (request(link, packet) instanceof PubAck ? "acknowledged" : "closed");
+        link.close(null);
+        node.settle();
+        return () -> all;
+    }
+
     Supplier<String> watchRoutes() {
         node.broker.feeds().begin();
         RouteListener.Registration routes = node.broker.runtime().watchRoutes(plugin);

@@ -173,6 +173,9 @@ public final class SteppedClient implements Connection {
     @Override
     public boolean publish(
             Message message, SharedFrames shared, QoS qos, boolean retain, boolean dup, int packetId, int[] ids) {
+        if (isClosed) {
+            return true;
+        }
         beforeMessage.run();
         packetIds.add(packetId);
         return messages.add(message.topic() + "=" + new String(message.payload(), UTF_8));

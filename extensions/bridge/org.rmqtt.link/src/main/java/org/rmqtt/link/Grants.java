@@ -6,7 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -14,8 +18,10 @@ import org.osgi.framework.ServiceRegistration;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
@@ -36,11 +42,32 @@ final class Grants {
 
     private record Running(AcceptedLink link, ServiceRegistration<BridgeControl> registration) {}
 
+    /** One version of a grant, which its connections share. */
+    private static final class Gate {
+        final Table grant;
+        final LongAdder withheld;
+        volatile String revocation = "";
+
+        Gate(Table grant, LongAdder withheld) {
+            this.grant = grant;
+            this.withheld = withheld;
+        }
+    }
+
+    private static final LinkConnection REMOVED = new LinkConnection() {
+        @Override
+        public CompletionStage<AuthDecision> admit() {
+            return CompletableFuture.completedFuture(
+                    new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, "its grant has changed"));
+        }
+    };
+
     private final LinkContext context;
     private final AccessControl access;
     private final BundleContext bundle;
     private final Map<String, Running> running = new HashMap<>();
     private volatile Map<String, Table> byName = Map.of();
+    private volatile Map<String, Gate> gates = Map.of();
     private volatile String obstacle = "";
     private long scanNanos = System.nanoTime();
 
@@ -53,6 +80,22 @@ final class Grants {
     /** Replaces the grants. */
     public void configure(List<Table> grants) {
         byName = grants.stream().collect(Collectors.toMap(grant -> grant.text("name"), grant -> grant));
+        Map<String, Gate> next = new HashMap<>();
+        byName.forEach((name, grant) -> {
+            Gate old = gates.get(name);
+            boolean isSame = old != null && old.grant.equalsBut(grant, Set.of());
+            next.put(name, isSame ? old : new Gate(grant, old == null ? new LongAdder() : old.withheld));
+        });
+        Map<String, Gate> before = gates;
+        gates = next;
+        before.forEach((name, old) -> {
+            Gate successor = next.get(name);
+            if (successor == null) {
+                old.revocation = "its grant was removed";
+            } else if (!successor.equals(old)) {
+                old.revocation = successor.grant.flag("paused") ? PAUSED : "its grant has changed";
+            }
+        });
         context.thread().execute(() -> apply(byName, "its grant was removed"));
     }
 
@@ -82,7 +125,9 @@ final class Grants {
 
     private @Nullable Table grantOf(ClientInfo client) {
         Table grant = client.clientId().startsWith(LinkIds.PREFIX) ? byName.get(nameOf(client.clientId())) : null;
-        return grant != null && grant.text("username").equals(client.username()) ? grant : null;
+        return grant != null && grant.has("username") && grant.text("username").equals(client.username())
+                ? grant
+                : null;
     }
 
     /** Reserves the client ids of links for their users. */
@@ -117,7 +162,18 @@ final class Grants {
                 .withMaxSessionExpiry(maxAge.compareTo(MIN_SESSION_EXPIRY) > 0 ? maxAge : MIN_SESSION_EXPIRY);
     }
 
-    private static boolean isControl(String localClientId) {
+    /** Begins a connection of an authenticated client with a mounted id. */
+    public LinkConnection open(ClientInfo client, Connect connect) {
+        Gate gate = gates.get(nameOf(Tenant.localView(client).clientId()));
+        if (gate == null || grantOf(Tenant.localView(client)) == null) {
+            return REMOVED;
+        }
+        LinkPeer peer = new LinkPeer(client, connect, gate.grant);
+        return new GrantedConnection(
+                peer, LinkStages.of(context, peer), () -> gate.revocation, gate.withheld::increment);
+    }
+
+    static boolean isControl(String localClientId) {
         return localClientId.indexOf('/', LinkIds.PREFIX.length()) >= 0;
     }
 

@@ -21,6 +21,7 @@ import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.tls.FileChecks;
 import org.rmqtt.bridge.settings.ServerUrl;
 
@@ -30,6 +31,9 @@ public final class LinkKeys {
     private static final String NAME = "\\w[\\w.-]{0,63}";
     private static final String NAMES = "at most 64 letters, digits, dots, hyphens and underscores";
     private static final String FILTER = "a valid topic filter, without $share or quotation marks";
+    private static final int MAX_PREFIX_CHARS = 256;
+    private static final String PREFIX =
+            "a topic that ends with a slash, such as plants/7/: at most 256 characters, without wildcards or a leading $";
 
     private LinkKeys() {}
 
@@ -58,6 +62,7 @@ public final class LinkKeys {
                         type = String[].class,
                         takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
                 @MoreKeys.Key(name = "paused", type = boolean.class, absent = "false"),
+                @MoreKeys.Key(name = "linger", absent = "30s", takes = @Takes(value = DURATION, from = "0", to = "1h")),
                 @MoreKeys.Key(name = "root_cert"),
                 @MoreKeys.Key(name = "public_roots", type = boolean.class, absent = "true"),
                 @MoreKeys.Key(name = "client_cert"),
@@ -110,10 +115,19 @@ public final class LinkKeys {
             keys = {
                 @MoreKeys.Key(name = "enable", type = boolean.class, absent = "true"),
                 @MoreKeys.Key(name = "name", required = true, takes = @Takes(pattern = NAME, expected = NAMES)),
+                @MoreKeys.Key(name = "username", description = "The only user who may connect as this link."),
                 @MoreKeys.Key(
-                        name = "username",
-                        required = true,
-                        description = "The only user who may connect as this link."),
+                        name = "secret_hash",
+                        description = "The hash of the link's own secret, instead of a user.",
+                        takes =
+                                @Takes(
+                                        pattern = "sha256:[0-9a-fA-F]{64}",
+                                        expected = "sha256: and 64 hexadecimal digits")),
+                @MoreKeys.Key(
+                        name = "prefix",
+                        description = "The topic below which this side sees the other side's topics.",
+                        takes = @Takes(check = Prefix.class, expected = PREFIX)),
+                @MoreKeys.Key(name = "linger", absent = "30s", takes = @Takes(value = DURATION, from = "0", to = "1h")),
                 @MoreKeys.Key(
                         name = "in",
                         type = String[].class,
@@ -184,6 +198,18 @@ public final class LinkKeys {
         }
     }
 
+    static final class Prefix implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return text.isEmpty()
+                    || (text.length() <= MAX_PREFIX_CHARS
+                            && text.endsWith("/")
+                            && !text.startsWith("$")
+                            && !Topics.hasControl(text)
+                            && Topics.isValidName(text));
+        }
+    }
+
     static final class Check implements SettingsCheck {
         @Override
         public List<Finding> check(Table settings) {
@@ -196,6 +222,14 @@ public final class LinkKeys {
                                 link.path() + "name", link.path() + "name: duplicate link name " + link.text("name")));
                     }
                     link.require("in", "out").ifPresent(findings::add);
+                }
+            }
+            for (Table grant : enabled(settings, "grants")) {
+                grant.require("username", "secret_hash").ifPresent(findings::add);
+                if (grant.has("username") && grant.has("secret_hash")) {
+                    findings.add(Finding.invalid(
+                            grant.path() + "secret_hash",
+                            grant.path() + "secret_hash: a grant has either username or secret_hash; remove one"));
                 }
             }
             return findings;

@@ -18,10 +18,12 @@ import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.PublishInterceptor;
@@ -168,6 +170,11 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     @Override
     public ClientLimits limits(ClientInfo client) {
         return parts.grants.limits(client);
+    }
+
+    @Override
+    public LinkConnection open(ClientInfo client, Connect connect) {
+        return parts.grants.open(client, connect);
     }
 
     @Override
