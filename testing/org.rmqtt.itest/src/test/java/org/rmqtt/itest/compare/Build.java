@@ -10,7 +10,7 @@ import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.test.support.SourceTree;
 
 /** A built source tree, and the command that runs its jar. */
-record Build(String name, Path home, List<String> launcher) {
+public record Build(String name, Path home, List<String> launcher) {
     private static final String JAR = "run/target/rmqtt.jar";
 
     static Build at(String name, Path home) throws IOException {
@@ -22,7 +22,7 @@ record Build(String name, Path home, List<String> launcher) {
     }
 
     /** A built tree, or else a commit, which is built on first use. */
-    static Build named(String name) throws IOException, InterruptedException {
+    public static Build named(String name) throws IOException, InterruptedException {
         if (Files.isDirectory(Path.of(name))) {
             return at(name, Path.of(name));
         }
@@ -35,6 +35,11 @@ record Build(String name, Path home, List<String> launcher) {
             throw new IOException(name + " is neither a directory nor a commit that builds");
         }
         return at(name, Path.of(home));
+    }
+
+    /** The executable jar. */
+    public Path jar() {
+        return home.resolve(JAR);
     }
 
     /** Whether it has {@code rmqttd init} and {@code listener.defaults}. */
