@@ -38,13 +38,14 @@ public interface NodeConfig {
      *
      * @param values the only values to remove, in TOML syntax; empty if the whole key is meant
      * @param isInherited whether it comes from {@code listener.defaults}, so that the listener has to set it itself
+     * @param onlyFor the newest release that needs the step, in words; empty if the previous release does
      */
-    record RollbackStep(Setting setting, List<String> values, boolean isInherited) {}
+    record RollbackStep(Setting setting, List<String> values, boolean isInherited, String onlyFor) {}
 
     /** The {@link #newSettings} with their remedies. */
     default List<RollbackStep> rollbackSteps() {
         return newSettings().stream()
-                .map(setting -> new RollbackStep(setting, List.of(), false))
+                .map(setting -> new RollbackStep(setting, List.of(), false, ""))
                 .toList();
     }
 

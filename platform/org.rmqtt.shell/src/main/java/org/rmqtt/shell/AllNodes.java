@@ -38,7 +38,9 @@ public final class AllNodes {
     static final String NEW_KEYS = "new-keys";
 
     /** The same, under a name that the previous release does not answer, because it would list what its own predecessor lacks. */
-    static final String KEYS_SINCE_RELEASE = "keys-since-4673d78a";
+    static final String KEYS_SINCE_RELEASE = "keys-since-3fb64fec";
+
+    private static final String ASKED_BY_PREVIOUS_RELEASE = "keys-since-4673d78a";
 
     private static final String SUBJECT = "rmqtt-shell";
     private static final long PATIENCE_SECONDS = 5;
@@ -117,7 +119,7 @@ public final class AllNodes {
                 case "stats" -> figures(runtime.gauges());
                 case "metrics" -> figures(runtime.counters());
                 case "health" -> health();
-                case NEW_KEYS, KEYS_SINCE_RELEASE -> newKeys();
+                case NEW_KEYS, KEYS_SINCE_RELEASE, ASKED_BY_PREVIOUS_RELEASE -> newKeys();
                 case "level" -> level(with);
                 default -> failed("node " + runtime.nodeId() + " does not support the command " + what);
             };
@@ -155,9 +157,10 @@ public final class AllNodes {
             NodeConfig.Setting setting = step.setting();
             String place = (setting.value().source() + " " + setting.value().location()).strip();
             String values = step.values().isEmpty() ? "" : "only " + String.join(", ", step.values()) + " from ";
+            String scope = step.onlyFor().isEmpty() ? "" : ", only for " + step.onlyFor() + " or earlier";
             table.row(
                     step.isInherited() ? "copy from listener.defaults before a rollback" : "remove before a rollback",
-                    values + (setting.plugin() + " " + setting.key()).strip() + " (" + place + ")",
+                    values + (setting.plugin() + " " + setting.key()).strip() + " (" + place + ")" + scope,
                     runtime.nodeId());
         }
         config.rollbackRisks().forEach(risk -> table.row("a rollback grants access", risk, runtime.nodeId()));

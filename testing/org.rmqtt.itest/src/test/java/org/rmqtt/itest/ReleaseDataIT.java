@@ -40,7 +40,9 @@ class ReleaseDataIT {
         "737d8a9f, standalone",
         "737d8a9f, raft",
         "4673d78a, standalone",
-        "4673d78a, raft"
+        "4673d78a, raft",
+        "3fb64fec, standalone",
+        "3fb64fec, raft"
     })
     void everythingThatAReleaseHasStoredIsRecovered(String release, String mode) throws Exception {
         DataFolderIT.unpack(release + "-" + mode, directory.resolve("data"));

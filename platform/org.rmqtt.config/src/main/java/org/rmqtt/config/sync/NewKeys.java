@@ -24,15 +24,17 @@ import org.rmqtt.config.sync.SettingsView.Entry;
 import org.rmqtt.support.toml.Canonical;
 import org.rmqtt.support.toml.TomlLiteral;
 
-/** Finds the settings that an earlier release does not accept. The resources {@code new-keys.txt} and {@code level-7-keys.txt} list them. */
+/** Finds the settings that an earlier release does not accept. A resource for each release lists them. */
 public final class NewKeys {
+    private static final String EARLIER = "the release 4673d78a";
+    private static final String LEVEL_6 = "a release of level 6";
+
     /**
      * A setting to change before a rollback.
      *
      * @param step its setting has the value in question, which another source may override
-     * @param release the newest release that lacks it, in words
      */
-    public record Found(RollbackStep step, String release) {
+    public record Found(RollbackStep step) {
         /** The setting of the step. */
         public Setting setting() {
             return step.setting();
@@ -41,14 +43,15 @@ public final class NewKeys {
         /** What is wrong, and what to do. */
         public String advice() {
             String key = (setting().plugin() + " " + setting().key()).strip();
+            String release = step.onlyFor().isEmpty() ? "the previous release" : step.onlyFor();
             if (step.isInherited()) {
                 return release + " ignores listener.defaults, even its restrictions; set " + key
-                        + " itself before a rollback";
+                        + " itself before a rollback to it";
             }
             return step.values().isEmpty()
-                    ? release + " does not have " + key + "; remove it before a rollback"
+                    ? release + " does not have " + key + "; remove the key before a rollback to it"
                     : release + " does not accept " + String.join(", ", step.values()) + " in " + key
-                            + "; remove only that from the list before a rollback";
+                            + "; remove only that from the list before a rollback to it";
         }
     }
 
@@ -57,20 +60,21 @@ public final class NewKeys {
     /** Those that any source sets, for all releases that may be able to read the data directory. */
     public static List<Found> in(Loaded loaded, PluginCatalog catalog, Path dataDir) {
         List<String> sincePrevious = read("new-keys.txt");
+        List<String> sinceEarlier = read("3fb64fec-keys.txt");
         List<String> sinceLevel6 = read("level-7-keys.txt");
         boolean mayBeLevel6 = mayBeLevel6(dataDir);
-        String level6 = "a release of level 6";
         List<Found> all = new ArrayList<>();
         for (Entry entry : SettingsView.entries(loaded, catalog)) {
             Setting setting = entry.setting();
-            List<Found> found = find(entry, sincePrevious, "the previous release");
+            List<Found> found = new ArrayList<>(find(entry, sincePrevious, ""));
+            found.addAll(find(entry, sinceEarlier, EARLIER));
             all.addAll(found);
             if (mayBeLevel6
                     && found.stream().noneMatch(each -> each.step.values().isEmpty())) {
                 all.addAll(
                         isSet(setting.value()) && isInherited(entry, loaded)
-                                ? List.of(new Found(new RollbackStep(setting, List.of(), true), level6))
-                                : find(entry, sinceLevel6, level6));
+                                ? List.of(new Found(new RollbackStep(setting, List.of(), true, LEVEL_6)))
+                                : find(entry, sinceLevel6, LEVEL_6));
             }
         }
         return all;
@@ -86,7 +90,7 @@ public final class NewKeys {
     }
 
     /** An overridden value counts too, because the loader validates it. */
-    private static List<Found> find(Entry entry, List<String> lines, String release) {
+    private static List<Found> find(Entry entry, List<String> lines, String onlyFor) {
         Setting setting = entry.setting();
         String name = file(setting) + " " + declaredName(entry);
         List<String[]> rules = lines.stream()
@@ -101,7 +105,7 @@ public final class NewKeys {
             List<String> values = isNewKey ? List.of() : newValues(value, rules);
             if (isNewKey || !values.isEmpty()) {
                 Setting source = new Setting(setting.plugin(), setting.key(), value, List.of());
-                found.add(new Found(new RollbackStep(source, values, false), release));
+                found.add(new Found(new RollbackStep(source, values, false, onlyFor)));
             }
         }
         return found;

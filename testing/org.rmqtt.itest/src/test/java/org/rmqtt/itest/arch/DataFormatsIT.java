@@ -147,7 +147,7 @@ class DataFormatsIT {
     }
 
     private static Map<String, String> previousKeys() throws IOException {
-        return ReleaseKeys.read(SourceTree.root().resolve("cnf/baseline/4673d78a.keys"));
+        return ReleaseKeys.read(SourceTree.root().resolve("cnf/baseline/3fb64fec.keys"));
     }
 
     private static Map<String, String> newKeys() throws IOException {

@@ -91,6 +91,16 @@ class NewKeysIT {
     }
 
     @Test
+    void aRollbackToThePreviousReleaseKeepsItsPlugins() throws IOException {
+        String toml = "plugins.default_startups = ['rmqtt-link']\nmqtt.store_full.session_expiry_interval = '1h'";
+
+        assertThat(find(7, "rmqtt", toml, Map.of()))
+                .map(found -> found.setting().key() + ":" + found.step().onlyFor())
+                .containsExactlyInAnyOrder(
+                        "plugins.default_startups:the release 4673d78a", "mqtt.store_full.session_expiry_interval:");
+    }
+
+    @Test
     void anInheritedRestrictionIsCopiedAndNotRemoved() throws IOException {
         assertThat(find(6, "rmqtt", "listener.defaults.allow_anonymous = false", Map.of()))
                 .map(NewKeys.Found::advice)

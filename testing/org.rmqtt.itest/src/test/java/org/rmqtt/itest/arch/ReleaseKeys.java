@@ -16,7 +16,7 @@ final class ReleaseKeys {
     private static final Pattern SECTION = Pattern.compile("#+ (\\S+\\.toml).*");
     private static final Pattern KEY = Pattern.compile("`([^`]+)`");
     private static final Pattern BRIDGE =
-            Pattern.compile("(rmqtt-(?:bridge-(?:in|e)gress-\\w+|republish))=(org\\.rmqtt\\.[\\w.$]+)");
+            Pattern.compile("(rmqtt-(?:bridge-(?:in|e)gress-\\w+|republish|link))=(org\\.rmqtt\\.[\\w.$]+)");
 
     private ReleaseKeys() {}
 

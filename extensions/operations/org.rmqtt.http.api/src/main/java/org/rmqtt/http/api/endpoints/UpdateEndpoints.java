@@ -1,6 +1,7 @@
 package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -21,11 +22,13 @@ public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeCo
     private static final String QUERY = "config.new";
 
     /** The same, under a name that the previous release does not answer, because it would list what its own predecessor lacks. */
-    private static final String SINCE_RELEASE = "config.since.4673d78a";
+    private static final String SINCE_RELEASE = "config.since.3fb64fec";
+
+    private static final String ASKED_BY_PREVIOUS_RELEASE = "config.since.4673d78a";
 
     /** Adds the endpoints, and answers the queries of other nodes. */
     public void addTo(List<Endpoint> all) {
-        for (String query : List.of(QUERY, SINCE_RELEASE)) {
+        for (String query : List.of(QUERY, SINCE_RELEASE, ASKED_BY_PREVIOUS_RELEASE)) {
             queries.offer(query, with -> CompletableFuture.supplyAsync(this::newKeys, executor));
         }
         all.add(new Endpoint(
@@ -85,10 +88,17 @@ public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeCo
         JsonObject row = Json.of("node_id", queries.self(), "plugin", setting.plugin(), "key", setting.key());
         row.addProperty("source", setting.value().source());
         row.addProperty("location", setting.value().location());
+        List<String> advice = new ArrayList<>();
         if (step.isInherited()) {
-            row.addProperty("advice", "set it on the listener itself, and not only in listener.defaults");
+            advice.add("set it on the listener itself, and not only in listener.defaults");
         } else if (!step.values().isEmpty()) {
-            row.addProperty("advice", "remove only " + String.join(", ", step.values()) + " from the list");
+            advice.add("remove only " + String.join(", ", step.values()) + " from the list");
+        }
+        if (!step.onlyFor().isEmpty()) {
+            advice.add("only for " + step.onlyFor() + " or earlier");
+        }
+        if (!advice.isEmpty()) {
+            row.addProperty("advice", String.join("; ", advice));
         }
         return row;
     }
