@@ -26,6 +26,12 @@ public interface ConfigScope {
     /** Applies and persists changes on this node. A value may be the present one. After a failure it is called again. */
     void apply(Map<String, String> changes) throws IOException;
 
+    /**
+     * Stops a key from granting access, in memory, before {@link #apply} removes it. The thread of {@code apply} may be waiting for a disk, so any
+     * thread calls this, and with it {@link #values} and {@link #check}. It must not block.
+     */
+    default void suspend(String key) {}
+
     /** A value as the history may show it. */
     default String shown(String key, String value) {
         return "***";

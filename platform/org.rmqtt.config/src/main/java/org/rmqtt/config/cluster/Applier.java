@@ -231,6 +231,12 @@ final class Applier {
         return receipts;
     }
 
+    /** The version of the last entry of a key that this node has applied, or 0. */
+    long appliedVersion(String path) {
+        Receipt receipt = receipts().get(path);
+        return receipt == null ? 0 : Long.parseLong(receipt.version.replaceFirst("@.*", ""));
+    }
+
     /** Forgets the keys that the cluster no longer has. */
     void retain(Set<String> paths) {
         isUnsaved |= receipts().keySet().retainAll(paths);

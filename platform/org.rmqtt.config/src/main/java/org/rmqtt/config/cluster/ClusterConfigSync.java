@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -109,7 +110,8 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
         applier = new Applier(Path.of(context.getProperty("rmqtt.data.dir")));
         drift = new DriftWatch(this::scopes, this::localKeys, thread);
         revisions = new Revisions(log, this::scopes, this::localKeys);
-        revocations = new PendingRevocations(Path.of(context.getProperty("rmqtt.data.dir")), log, this::scopes, thread);
+        revocations = new PendingRevocations(
+                Path.of(context.getProperty("rmqtt.data.dir")), log, this::scopes, applier::appliedVersion, thread);
     }
 
     @Deactivate
@@ -134,7 +136,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
                 question -> CompletableFuture.supplyAsync(() -> drift.answer(question.bytes()), thread));
         next.answerLater(
                 PendingRevocations.SUBJECT,
-                question -> CompletableFuture.supplyAsync(() -> revocations.answer(question.bytes()), thread));
+                question -> on(ForkJoinPool.commonPool(), () -> revocations.answer(question.bytes())));
         every(POLL_MILLIS, () -> catchUp(false));
         every(COMPARE_MILLIS, () -> {
             catchUp(!applier.failures().isEmpty());
@@ -328,7 +330,8 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
 
     @Override
     public CompletionStage<Revoked> revoke(String author, String scope, String key) {
-        return on(thread, () -> revocations.revoke(author, scope + "/" + key, network()));
+        // not on the thread, which may be waiting for a disk
+        return on(ForkJoinPool.commonPool(), () -> revocations.revoke(author, scope + "/" + key, network()));
     }
 
     private synchronized PeerNetwork network() {

@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.cluster.PeerNetwork;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The revocations that are in effect on this node, and not yet in the log. Each node that has one tries to commit it, so it outlives the
- * node on which it was requested. Confined to one thread, except for {@link #conditions}.
+ * node on which it was requested. Confined to one thread, except for {@link #conditions}, {@link #revoke} and {@link #answer}.
  */
 final class PendingRevocations {
     static final String SUBJECT = "rmqtt-config.revoke";
@@ -48,6 +49,9 @@ final class PendingRevocations {
     private static final int MAX_PENDING = 10_000;
     private static final int MAX_CHARS = 4 << 20;
     private static final long PEER_TIMEOUT_SECONDS = 3;
+    private static final long PERSIST_TIMEOUT_SECONDS = 2;
+    private static final String NOT_PERSISTED =
+            "the removal is in effect but not persisted yet; check the node's disks";
 
     /** A command that has timed out may still be queued, so a long outage must not produce many. */
     private static final int MAX_BACKOFF_TICKS = 30;
@@ -55,11 +59,12 @@ final class PendingRevocations {
     private final StateFile file;
     private final SettingsLog log;
     private final Supplier<List<ConfigScope>> scopes;
+    private final ToLongFunction<String> appliedVersion;
     private final Executor thread;
     private final NavigableMap<String, Revocation> pending = new ConcurrentSkipListMap<>();
 
-    /** The versions of those that are committed. They stay pending while this node's replica has the older value. */
-    private final Map<Revocation, Long> committed = new HashMap<>();
+    /** The versions of those that are committed, by id. They stay pending while this node's replica has the older value. */
+    private final Map<Long, Long> committed = new HashMap<>();
 
     private boolean isLoaded;
     private boolean isUnsaved;
@@ -72,14 +77,21 @@ final class PendingRevocations {
     /** Whether a pending revocation has met a cluster without a quorum. */
     private volatile boolean isOverdue;
 
-    PendingRevocations(Path dataDirectory, SettingsLog log, Supplier<List<ConfigScope>> scopes, Executor thread) {
+    /** {@code appliedVersion} gives the version of the last entry of a key that this node has applied, or 0. */
+    PendingRevocations(
+            Path dataDirectory,
+            SettingsLog log,
+            Supplier<List<ConfigScope>> scopes,
+            ToLongFunction<String> appliedVersion,
+            Executor thread) {
+        this.appliedVersion = appliedVersion;
         file = RollbackRisks.pendingRevocations(dataDirectory);
         this.log = log;
         this.scopes = scopes;
         this.thread = thread;
     }
 
-    /** Applies a removal here and on each reachable node, and tries to commit it. */
+    /** Applies a removal here and on each reachable node, and tries to commit it. Any thread; only persisting it waits for the disk. */
     CompletionStage<Revoked> revoke(String author, String path, @Nullable PeerNetwork network) {
         Optional<ConfigScope> scope = scopeOf(path);
         scope.ifPresent(running -> running.check(removal(path)));
@@ -90,10 +102,12 @@ final class PendingRevocations {
                 author,
                 scope.map(running -> running.values().get(keyOf(path))).orElse(""));
         Map<Long, CompletableFuture<String>> answers = network == null ? Map.of() : broadcast(revocation, network);
-        String localFailure = accept(revocation);
-        CompletableFuture<Long> attempt = commit(revocation).exceptionally(noQuorum -> 0L);
+        CompletableFuture<String> local = acceptLater(revocation);
+        CompletableFuture<Long> appended = append(revocation);
+        var unused = track(revocation, appended);
         return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
-                .thenCombine(attempt, (answered, version) -> {
+                .thenCompose(answered -> local)
+                .thenCombine(appended.exceptionally(noQuorum -> 0L), (localFailure, version) -> {
                     Map<Long, String> peerFailures = new TreeMap<>();
                     answers.forEach((node, answer) -> peerFailures.put(node, answer.join()));
                     return new Revoked(version, localFailure, peerFailures);
@@ -116,11 +130,22 @@ final class PendingRevocations {
         return answers;
     }
 
-    /** Accepts the revocation of another node; the response is the failure, or empty. */
-    byte[] answer(byte[] request) {
-        Revocation revocation = Revocation.decode(new String(request, UTF_8));
+    /** Accepts the revocation of another node; the response is the failure, or empty. Any thread. */
+    CompletableFuture<byte[]> answer(byte[] request) {
+        return acceptLater(Revocation.decode(new String(request, UTF_8))).thenApply(failure -> failure.getBytes(UTF_8));
+    }
+
+    private CompletableFuture<String> acceptLater(Revocation revocation) {
         // a late request must not remove a key that has been set again
-        return (isInHistory(revocation) ? "" : accept(revocation)).getBytes(UTF_8);
+        if (isInHistory(revocation)) {
+            return CompletableFuture.completedFuture("");
+        }
+        scopeOf(revocation.path()).ifPresent(scope -> scope.suspend(keyOf(revocation.path())));
+        return CompletableFuture.supplyAsync(() -> isInHistory(revocation) ? "" : accept(revocation), thread)
+                .applyToEither(
+                        new CompletableFuture<String>()
+                                .completeOnTimeout(NOT_PERSISTED, PERSIST_TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                        failure -> failure);
     }
 
     private String accept(Revocation revocation) {
@@ -130,7 +155,7 @@ final class PendingRevocations {
         if (pending.size() >= MAX_PENDING || chars > MAX_CHARS) {
             return "too many removals await a quorum; repeat this one when the cluster has a quorum";
         }
-        pending.put(revocation.path(), revocation);
+        pending.put(revocation.path(), revocation.notBefore(appliedVersion.applyAsLong(revocation.path())));
         isUnsaved = true;
         save();
         return failure;
@@ -174,7 +199,7 @@ final class PendingRevocations {
     }
 
     private boolean isReplicated(Revocation revocation) {
-        return log.version() >= committed.getOrDefault(revocation, Long.MAX_VALUE);
+        return log.version() >= committed.getOrDefault(revocation.id(), Long.MAX_VALUE);
     }
 
     private static boolean isRemovedSince(@Nullable Entry entry, long version) {
@@ -220,7 +245,7 @@ final class PendingRevocations {
     @SuppressWarnings("FutureReturnValueIgnored") // the next tick retries
     private void commitNext() {
         Optional<Revocation> next = pending.values().stream()
-                .filter(each -> !committed.containsKey(each))
+                .filter(each -> !committed.containsKey(each.id()))
                 .findFirst();
         if (!isCommitting && next.isPresent()) {
             isCommitting = true;
@@ -237,30 +262,41 @@ final class PendingRevocations {
     }
 
     private CompletableFuture<Long> commit(Revocation revocation) {
-        CompletionStage<Long> appended = log.isAvailable()
+        return track(revocation, append(revocation));
+    }
+
+    private CompletableFuture<Long> append(Revocation revocation) {
+        return log.isAvailable()
                 ? log.append(revocation.id(), revocation.author(), List.of(revocation.change()))
+                        .toCompletableFuture()
                 : CompletableFuture.failedFuture(new IllegalStateException(NOT_JOINED));
-        return appended.toCompletableFuture()
-                .whenCompleteAsync(
-                        (version, failure) -> {
-                            if (failure == null) {
-                                committed.put(revocation, version);
-                                forget(isReplicated(revocation) ? List.of(revocation) : List.of());
-                            } else if (pending.containsKey(revocation.path())) {
-                                isOverdue = true;
-                            }
-                        },
-                        thread);
+    }
+
+    private CompletableFuture<Long> track(Revocation revocation, CompletableFuture<Long> appended) {
+        return appended.whenCompleteAsync(
+                (version, failure) -> {
+                    if (failure == null) {
+                        committed.put(revocation.id(), version);
+                        forget(isReplicated(revocation) ? List.of(revocation) : List.of());
+                    } else if (pending.containsKey(revocation.path())) {
+                        isOverdue = true;
+                    }
+                },
+                thread);
     }
 
     private void forget(List<Revocation> replicated) {
         for (Revocation revocation : replicated) {
-            if (pending.remove(revocation.path(), revocation)) {
+            Revocation current = pending.get(revocation.path());
+            if (current != null && current.id() == revocation.id()) {
+                pending.remove(revocation.path());
                 isUnsaved = true;
                 hasReleasedKeys = true;
             }
         }
-        committed.keySet().removeIf(each -> !each.equals(pending.get(each.path())));
+        committed
+                .keySet()
+                .retainAll(pending.values().stream().map(Revocation::id).collect(Collectors.toSet()));
         if (committed.size() == pending.size()) {
             isOverdue = false;
             backoffTicks = 1;
@@ -274,6 +310,7 @@ final class PendingRevocations {
             isLoaded = true;
             try {
                 file.read().forEach((path, encoded) -> pending.put(path, Revocation.decode(encoded)));
+                isUnsaved |= pending.values().removeIf(this::isSuperseded);
             } catch (IOException | RuntimeException e) {
                 LOG.error(
                         "Failed to read {}; repeat the removals that were made without a quorum: {}",
@@ -281,6 +318,17 @@ final class PendingRevocations {
                         e.toString());
             }
         }
+    }
+
+    /** This release applies no entry of a key whose removal is pending. An earlier one does, after a rollback. */
+    private boolean isSuperseded(Revocation revocation) {
+        boolean isSuperseded = appliedVersion.applyAsLong(revocation.path()) > revocation.version();
+        if (isSuperseded) {
+            LOG.warn(
+                    "Discarding the pending removal of {}: the key was changed again, as after a rollback to an earlier release",
+                    revocation.path());
+        }
+        return isSuperseded;
     }
 
     private void save() {

@@ -32,6 +32,11 @@ record Revocation(String path, long id, long version, String author, String befo
         return Canonical.of(List.of(path, id, version, author, before));
     }
 
+    /** For a node that is ahead of the one on which it was requested. */
+    Revocation notBefore(long later) {
+        return new Revocation(path, id, Math.max(version, later), author, before);
+    }
+
     Change change() {
         return new Change(path, before.isEmpty() ? null : before, null);
     }

@@ -69,7 +69,9 @@ class ClusterConfigFormatTest {
         RevocationNode node = new RevocationNode(data, new RevocationNode.Cluster());
         byte[] request = revocation.encode().getBytes(UTF_8);
         sample.add("request " + PendingRevocations.SUBJECT, request);
-        sample.add("response " + PendingRevocations.SUBJECT, node.revocations.answer(request));
+        sample.add(
+                "response " + PendingRevocations.SUBJECT,
+                node.revocations.answer(request).join());
         sample.addProperties(data, "config/pending-revocations");
         assertThat(Revocation.decode(revocation.encode())).isEqualTo(revocation);
     }

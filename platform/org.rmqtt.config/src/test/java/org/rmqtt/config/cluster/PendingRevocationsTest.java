@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.api.config.ClusterConfig.Revoked;
 import org.rmqtt.test.support.Seeds;
 
 /** A removal applies without a quorum, and is committed once. */
@@ -101,8 +103,11 @@ class PendingRevocationsTest {
         first.grant("pump", "new");
         settle(nodes);
 
-        second.revocations.answer(
-                new Revocation("users/pump", 7, 1, "ada", "old").encode().getBytes(UTF_8));
+        second.revocations
+                .answer(new Revocation("users/pump", 7, 1, "ada", "old")
+                        .encode()
+                        .getBytes(UTF_8))
+                .join();
 
         assertThat(second.users).containsKey("pump");
     }
@@ -158,5 +163,54 @@ class PendingRevocationsTest {
         settle(nodes);
         assertThat(nodes).allSatisfy(node -> assertThat(node.users).isEqualTo(first.users));
         revoked.values().forEach(hashes -> assertThat(first.users.values()).noneMatch(hashes::contains));
+    }
+
+    @Test
+    void aUserThatWasAddedAgainAfterARollbackStays() {
+        setQuorum(false);
+        first.revoke("pump", List.of(second));
+        setQuorum(true);
+        third.grant("pump", "new");
+        nodes.forEach(RevocationNode::pollAfterRollback);
+
+        nodes.forEach(RevocationNode::restart);
+        settle(nodes);
+
+        assertThat(nodes).allSatisfy(node -> assertThat(node.users).isEqualTo(Map.of("pump", "new")));
+        assertThat(directory.resolve("1/config/pending-revocations")).doesNotExist();
+    }
+
+    @Test
+    void theRemovalOfAnOutdatedNodeSurvivesTheRestartOfAnother() {
+        first.hasQuorum = false;
+        second.grant("pump", "new");
+        settle(nodes);
+        setQuorum(false);
+        first.revoke("pump", List.of(second));
+
+        second.restart();
+        setQuorum(true);
+        settle(List.of(second, third));
+
+        assertThat(third.users).isEmpty();
+    }
+
+    @Test
+    void aHangingDiskDelaysNeitherTheEffectNorThePeersNorTheCommit() {
+        List<Runnable> blocked = new ArrayList<>();
+        first.thread = blocked::add;
+
+        Revoked revoked = first.revoke("pump", List.of(second));
+
+        assertThat(revoked.localFailure()).contains("in effect but not persisted");
+        assertThat(revoked.version()).isEqualTo(2);
+        assertThat(first.suspended).containsExactly("pump");
+        assertThat(second.users).isEmpty();
+
+        first.thread = Runnable::run;
+        blocked.forEach(Runnable::run);
+        settle(nodes);
+        assertThat(first.users).isEmpty();
+        assertThat(cluster.log.version()).isEqualTo(2);
     }
 }

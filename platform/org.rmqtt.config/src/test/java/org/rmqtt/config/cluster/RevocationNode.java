@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig.Revoked;
 import org.rmqtt.api.config.ConfigScope;
@@ -18,6 +19,8 @@ import org.rmqtt.test.support.format.Stub;
 /** A node with users, whose replica of the log follows only while it has a quorum. Everything runs on the calling thread. */
 final class RevocationNode implements ConfigScope, SettingsLog {
     final Map<String, String> users = new HashMap<>();
+    final List<String> suspended = new ArrayList<>();
+    Executor thread = Runnable::run;
     boolean hasQuorum = true;
     boolean isMember = true;
     PendingRevocations revocations;
@@ -42,7 +45,8 @@ final class RevocationNode implements ConfigScope, SettingsLog {
 
     void restart() {
         applier = new Applier(data);
-        revocations = new PendingRevocations(data, this, () -> List.of(this), Runnable::run);
+        revocations = new PendingRevocations(
+                data, this, () -> List.of(this), applier::appliedVersion, task -> thread.execute(task));
     }
 
     void replicate() {
@@ -63,6 +67,12 @@ final class RevocationNode implements ConfigScope, SettingsLog {
         revocations.tick();
     }
 
+    /** An earlier release knows no pending revocations. */
+    void pollAfterRollback() {
+        replicate();
+        new Applier(data).applyAll(this, version(), entries, new LocalKeys(List.of()));
+    }
+
     void grant(String name, String hash) {
         revocations.commitAll(List.of("users/" + name)).join();
         append("ada", List.of(new Change("users/" + name, users.get(name), hash)))
@@ -74,8 +84,8 @@ final class RevocationNode implements ConfigScope, SettingsLog {
     Revoked revoke(String name, List<RevocationNode> reachable) {
         List<Long> ids = new ArrayList<>();
         reachable.forEach(node -> ids.add((long) ids.size()));
-        Stub.Answer ask = call -> CompletableFuture.completedFuture(
-                reachable.get(((Long) call[0]).intValue()).revocations.answer((byte[]) call[2]));
+        Stub.Answer ask =
+                call -> reachable.get(((Long) call[0]).intValue()).revocations.answer((byte[]) call[2]);
         return revocations
                 .revoke("ada", "users/" + name, Stub.of(PeerNetwork.class, Map.of("peers", ids, "ask", ask)))
                 .toCompletableFuture()
@@ -95,6 +105,11 @@ final class RevocationNode implements ConfigScope, SettingsLog {
     @Override
     public void apply(Map<String, String> changes) throws IOException {
         changes.forEach((name, hash) -> users.compute(name, (same, old) -> hash));
+    }
+
+    @Override
+    public void suspend(String key) {
+        suspended.add(key);
     }
 
     @Override
