@@ -23,6 +23,7 @@ public final class Inventory {
      */
     private static final List<String> IMPLIED = List.of(
             "passwd",
+            "passwd.loaded",
             "passwd.withdrawn",
             "acme.pem",
             "ca.pem",

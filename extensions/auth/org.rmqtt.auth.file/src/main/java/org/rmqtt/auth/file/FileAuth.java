@@ -91,7 +91,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     private volatile boolean allowsCertificates;
 
-    /** Removed users that the password file and the overrides still have. Changed under the lock. */
+    /** Removed users that the password file and the overrides still have. They cannot log in, even if {@link #users} has them. */
     private final Set<String> unpersisted = ConcurrentHashMap.newKeySet();
 
     /** Why they could not be removed there; empty if nothing has failed. */
@@ -163,9 +163,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     private synchronized void look() {
         if (watched != null && watched.isDue()) {
-            Map<String, PasswordFile.User> before = configured;
             load();
-            recordWithdrawals(before);
         }
         if (authorizer.reload()) {
             verifier.retain(users().values());
@@ -174,14 +172,23 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     }
 
     /** An empty file may be one that is being written. */
-    private void recordWithdrawals(Map<String, PasswordFile.User> before) {
+    private void recordLoaded(Map<String, PasswordFile.User> before, Set<String> changed) {
         try {
-            if (!configured.isEmpty()) {
-                new WithdrawnPasswords(file).record(before, configured);
+            if (!configured.isEmpty() || !changed.isEmpty()) {
+                Map<String, PasswordFile.User> replaced = new HashMap<>(before);
+                replaced.keySet().retainAll(changed);
+                withdrawn().recordLoaded(configured, replaced);
             }
         } catch (IOException e) {
-            LOG.debug("Failed to record the passwords that an edit has withdrawn; the directory may be read-only", e);
+            LOG.warn(
+                    "Failed to record the entries of {}, so the cluster configuration may undo a manual edit: {}",
+                    file.path(),
+                    e.toString());
         }
+    }
+
+    private WithdrawnPasswords withdrawn() {
+        return new WithdrawnPasswords(file, Path.of(context.getProperty("rmqtt.data.dir"), "config"));
     }
 
     private void load() {
@@ -212,8 +219,10 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         }
         if (users == null || watched.isUnchanged()) {
             Map<String, PasswordFile.User> now = overrides.over(parsed);
+            Map<String, PasswordFile.User> before = configured;
             configured = parsed;
             publish(now);
+            recordLoaded(before, changes.keySet());
             LOG.info(
                     "Loaded password file {}: {} users{}",
                     file.path(),
@@ -281,9 +290,13 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     /** Null if the files of the client's listener do not have it. */
     private PasswordFile.User user(ClientInfo client, Optional<ListenerAccess> listener) {
+        Map<String, PasswordFile.User> current = users();
+        if (client.username() != null && unpersisted.contains(client.username())) {
+            current = Collections.emptyMap();
+        }
         return listener.isPresent()
-                ? listener.get().user(client, users()).orElse(null)
-                : users().get(client.username());
+                ? listener.get().user(client, current).orElse(null)
+                : current.get(client.username());
     }
 
     @Override
@@ -332,6 +345,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         SortedMap<String, String> all = new TreeMap<>();
         users().forEach((name, user) ->
                 all.put(name, user.kind() == null ? "none" : user.kind().word()));
+        all.keySet().removeAll(unpersisted);
         return all;
     }
 
@@ -352,18 +366,32 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     @Override
     public boolean remove(String name) throws IOException {
-        return edit(Collections.singletonMap(name, null));
+        boolean existed = suspend(name);
+        return edit(Collections.singletonMap(name, null)) || existed;
+    }
+
+    /** Refuses a user without the lock, which a write to a hanging disk may hold. {@link #retryRemovals} then removes it. */
+    private boolean suspend(String name) {
+        boolean exists = users().containsKey(name);
+        if (exists && unpersisted.add(name)) {
+            services.changed();
+        }
+        return exists;
     }
 
     /** A removal does not depend on reading the withdrawn passwords. */
     synchronized void applyFromCluster(Map<String, String> changes) throws IOException {
         boolean grants = file != null && changes.values().stream().anyMatch(Objects::nonNull);
-        Map<String, String> allowed = grants ? new WithdrawnPasswords(file).filter(changes) : changes;
+        Map<String, String> allowed = grants ? withdrawn().filter(changes, configured) : changes;
         if (allowed.size() < changes.size()) {
-            LOG.info(
-                    "Ignoring {} passwords of the cluster configuration that were removed from {}",
+            LOG.warn(
+                    "Ignoring {} passwords of the cluster configuration that were removed from {}: {}. Remove these users through the API, or set their passwords again",
                     changes.size() - allowed.size(),
-                    file.path());
+                    file.path(),
+                    changes.keySet().stream()
+                            .filter(name -> !allowed.containsKey(name))
+                            .limit(MOST_PROBLEMS)
+                            .toList());
         }
         if (!allowed.isEmpty()) {
             edit(allowed);
@@ -378,9 +406,11 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         boolean wasThere =
                 changes.keySet().stream().anyMatch(name -> users().containsKey(name) || unpersisted.contains(name));
         // a removal takes effect before any write, which may fail or hang
-        if (unpersisted.addAll(changes.keySet().stream()
+        List<String> removed = changes.keySet().stream()
                 .filter(name -> changes.get(name) == null && users().containsKey(name))
-                .toList())) {
+                .toList();
+        if (!removed.isEmpty()) {
+            unpersisted.addAll(removed);
             publish(users);
         }
         try {
@@ -442,6 +472,11 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         @Override
         public void apply(Map<String, String> changes) throws IOException {
             applyFromCluster(changes);
+        }
+
+        @Override
+        public void suspend(String key) {
+            FileAuth.this.suspend(key);
         }
     }
 

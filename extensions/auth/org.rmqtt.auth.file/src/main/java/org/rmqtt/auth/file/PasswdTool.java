@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import org.rmqtt.support.hash.HashKind;
@@ -31,7 +32,7 @@ public final class PasswdTool {
         // the standard output is then for the secrets alone
         PrintStream messages = generates ? err : out;
         try {
-            Map<String, PasswordFile.User> before = file.readIfPresent();
+            WithdrawnPasswords withdrawn = new WithdrawnPasswords(file);
             if (generates) {
                 SecretGenerator generator = new SecretGenerator(file, Boolean.parseBoolean(arguments[3]), out);
                 if (arguments[0].equals("generate")) {
@@ -43,9 +44,11 @@ public final class PasswdTool {
                 }
             } else if (arguments[0].equals("set")) {
                 String password = arguments.length > 3 ? arguments[3] : password();
-                out.println(
-                        (file.put(user, HashKind.hash(password)) ? "Changed the password of " : "Added user ") + user);
-            } else if (file.put(user, null)) {
+                out.println((withdrawn.replace(Map.of(user, HashKind.hash(password)))
+                                ? "Changed the password of "
+                                : "Added user ")
+                        + user);
+            } else if (withdrawn.replace(Collections.singletonMap(user, null))) {
                 out.println("Removed user " + user);
             } else {
                 throw new IllegalArgumentException(file.path() + " has no user " + user);
@@ -53,7 +56,6 @@ public final class PasswdTool {
             ServiceOwner.transfer(file.path(), ServiceOwner.DEFAULT_USER)
                     .ifPresent(owner -> messages.println("Changed the owner of " + file.path() + " to " + owner
                             + ", so that the broker can read it"));
-            new WithdrawnPasswords(file).record(before, file.readIfPresent());
             return 0;
         } catch (IOException e) {
             err.println("rmqttd: " + file.describe(e));

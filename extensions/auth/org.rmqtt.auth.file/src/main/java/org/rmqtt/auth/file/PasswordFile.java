@@ -8,10 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.OwnerFile;
@@ -54,7 +52,7 @@ record PasswordFile(Path path) {
         if (users.putIfAbsent(name, new User("", null)) != null) {
             throw new IllegalArgumentException("duplicate user name");
         }
-        String hash = line.split(":", -1)[1].strip();
+        String hash = hashOf(line);
         users.put(name, new User(hash, HashKind.of(hash)));
     }
 
@@ -71,6 +69,11 @@ record PasswordFile(Path path) {
 
     private static String nameOf(String line) {
         return line.substring(0, Math.max(0, line.indexOf(':'))).strip();
+    }
+
+    private static String hashOf(String line) {
+        String[] fields = line.split(":", -1);
+        return fields.length > 1 ? fields[1].strip() : "";
     }
 
     /** Refuses a name or a hash that a file cannot have; the hash may be null. */
@@ -96,30 +99,35 @@ record PasswordFile(Path path) {
 
     /** The same for several users, in one write; whether any was there. A new file is for its owner alone. */
     boolean put(Map<String, String> hashes) throws IOException {
+        return !exchange(hashes).isEmpty();
+    }
+
+    /** The same, but returns the previous hashes of those users that were there. */
+    Map<String, String> exchange(Map<String, String> hashes) throws IOException {
         hashes.forEach(PasswordFile::check);
         return EditLock.during(path, () -> edit(hashes));
     }
 
-    private boolean edit(Map<String, String> hashes) throws IOException {
+    private Map<String, String> edit(Map<String, String> hashes) throws IOException {
         boolean exists = Files.exists(path);
         FileText before = exists ? WatchedFile.text(path) : FileText.of("");
-        Set<String> found = new HashSet<>();
+        Map<String, String> found = new HashMap<>();
         List<String> lines = new ArrayList<>();
         before.text().lines().forEach(line -> {
             String name = nameOf(line);
             if (!hashes.containsKey(name)) {
                 lines.add(line);
-            } else if (found.add(name) && hashes.get(name) != null) {
+            } else if (found.putIfAbsent(name, hashOf(line)) == null && hashes.get(name) != null) {
                 lines.add(name + ":" + hashes.get(name));
             }
         });
         hashes.forEach((name, hash) -> {
-            if (hash != null && !found.contains(name)) {
+            if (hash != null && !found.containsKey(name)) {
                 lines.add(name + ":" + hash);
             }
         });
         if (lines.equals(before.text().lines().toList())) {
-            return !found.isEmpty();
+            return found;
         }
         String end = before.text().contains("\r\n") ? "\r\n" : "\n";
         byte[] bytes = before.with(lines.stream().map(line -> line + end).collect(Collectors.joining()))
@@ -132,7 +140,7 @@ record PasswordFile(Path path) {
         } else {
             OwnerFile.write(path, bytes);
         }
-        return !found.isEmpty();
+        return found;
     }
 
     /** A failure in words for operators. */

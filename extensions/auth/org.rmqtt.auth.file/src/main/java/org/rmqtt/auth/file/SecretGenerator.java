@@ -25,7 +25,7 @@ record SecretGenerator(PasswordFile file, boolean replaces, PrintStream out) {
         check(name, protectedUsers());
         GeneratedSecret generated = new GeneratedSecret();
         print(generated.secret() + "\n");
-        file.put(name, generated.hash());
+        new WithdrawnPasswords(file).replace(Map.of(name, generated.hash()));
     }
 
     /** Reads one name per line, prints one {@code name:secret} per line, and returns their number. */
@@ -38,7 +38,7 @@ record SecretGenerator(PasswordFile file, boolean replaces, PrintStream out) {
             lines.append(name).append(':').append(generated.secret()).append('\n');
         }
         print(lines.toString());
-        file.put(hashes);
+        new WithdrawnPasswords(file).replace(hashes);
         return hashes.size();
     }
 

@@ -7,14 +7,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
 import org.rmqtt.support.hash.GeneratedSecret;
-import org.rmqtt.test.support.format.Stub;
+import org.rmqtt.test.support.Await;
 
 /** Users are removed even if nothing can be written. */
 class FullDiskTest {
@@ -31,10 +30,7 @@ class FullDiskTest {
     void start() throws IOException {
         passwd = Files.writeString(directory.resolve("passwd"), "pump:" + HASH + "\nvalve:" + HASH + "\n");
         overrides = directory.resolve("config/users");
-        BundleContext context = Stub.of(
-                BundleContext.class,
-                Map.of("getProperty", directory.toString(), "registerService", Stub.of(ServiceRegistration.class)));
-        auth = new FileAuth(context, Map.of("password_file", passwd.toString()));
+        auth = TestAuth.start(directory, passwd);
     }
 
     @AfterEach
@@ -78,5 +74,17 @@ class FullDiskTest {
         auth.modified(Map.of("password_file", passwd.toString()));
 
         assertThat(auth.all()).containsOnlyKeys("valve");
+    }
+
+    @Test
+    void aRemovalTakesEffectWhileAnEarlierWriteHangs() throws Exception {
+        FutureTask<Boolean> removal = new FutureTask<>(() -> auth.remove("pump"));
+        synchronized (auth) {
+            new Thread(removal).start();
+            Await.until("the user is gone", () -> !auth.all().containsKey("pump"));
+        }
+
+        assertThat(removal.get()).isTrue();
+        assertThat(passwd).content().doesNotContain("pump");
     }
 }

@@ -23,7 +23,9 @@ class UserFormatTest {
         PasswordFile file = new PasswordFile(data.resolve("passwords"));
         file.put("changed", OLD);
         file.put("removed", OLD);
-        new WithdrawnPasswords(file).record(Map.of("withdrawn", new PasswordFile.User(OLD, null)), Map.of());
+        WithdrawnPasswords withdrawn = new WithdrawnPasswords(file);
+        withdrawn.recordLoaded(Map.of("withdrawn", new PasswordFile.User(OLD, null)), Map.of());
+        withdrawn.recordLoaded(Map.of("changed", new PasswordFile.User(OLD, null)), Map.of());
         Files.delete(data.resolve("passwords.lock"));
         sample.addFiles(data);
         Map<String, PasswordFile.User> configured = file.readIfPresent();

@@ -9,16 +9,16 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Collections;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.support.hash.GeneratedSecret;
 import org.rmqtt.test.support.Await;
-import org.rmqtt.test.support.format.Stub;
 
 /** A node applies the whole log again after it has lost its data directory, or if its password file seems to be reset. */
 class WithdrawnPasswordsTest {
@@ -39,10 +39,7 @@ class WithdrawnPasswordsTest {
     }
 
     private void start() {
-        BundleContext context = Stub.of(
-                BundleContext.class,
-                Map.of("getProperty", directory.toString(), "registerService", Stub.of(ServiceRegistration.class)));
-        auth = new FileAuth(context, Map.of("password_file", passwd.toString()));
+        auth = TestAuth.start(directory, passwd);
     }
 
     @AfterEach
@@ -84,13 +81,59 @@ class WithdrawnPasswordsTest {
     }
 
     @Test
-    void aFileThatWasResetGetsTheUsersAgain() throws IOException {
+    void aDirectoryThatWasResetGetsTheUsersAgain() throws IOException {
         stop();
+        Files.delete(directory.resolve("passwd.loaded"));
         Files.writeString(passwd, "shipped:" + HASH + "\n");
         start();
 
         auth.applyFromCluster(IN_LOG);
 
         assertThat(auth.all()).containsOnlyKeys("shipped", "pump", "valve", "fan");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fan, true", "fan, false", "'', true"})
+    void whatAnEditorHasRemovedOnAStoppedNodeStaysAway(String remaining, boolean hasSpace) throws IOException {
+        stop();
+        String edited = remaining.isEmpty() ? "" : remaining + ":" + HASH + "\n";
+        Files.writeString(passwd, edited);
+        if (!hasSpace) {
+            Files.createDirectories(directory.resolve("passwd.withdrawn.new/occupied"));
+        }
+        for (int starts = 0; starts < 2; starts++) {
+            start();
+            auth.applyFromCluster(IN_LOG);
+            assertThat(auth.all()).doesNotContainKeys("pump", "valve");
+            assertThat(passwd).hasContent(edited);
+            stop();
+        }
+        start();
+    }
+
+    @Test
+    void theRecordsInTheDataDirectoryCountToo() throws IOException {
+        stop();
+        Files.move(
+                directory.resolve("passwd.loaded"),
+                Files.createDirectories(directory.resolve("config")).resolve("passwd.loaded"));
+        Files.writeString(passwd, "fan:" + HASH + "\n");
+        start();
+
+        auth.applyFromCluster(IN_LOG);
+
+        assertThat(auth.all()).containsOnlyKeys("fan");
+    }
+
+    @Test
+    void theClusterCanRollBackItsOwnChanges() throws IOException {
+        auth.applyFromCluster(Collections.singletonMap("pump", null));
+        auth.applyFromCluster(Map.of("valve", new GeneratedSecret().hash()));
+        stop();
+        start();
+
+        auth.applyFromCluster(IN_LOG);
+
+        assertThat(Files.readAllLines(passwd)).containsOnly("pump:" + HASH, "valve:" + HASH, "fan:" + HASH);
     }
 }
