@@ -28,7 +28,11 @@ record BanFile(Path path) {
         } catch (IOException e) {
             throw new IllegalArgumentException("failed to read " + path + ": " + e, e);
         }
-        if (!lines.isEmpty() && !lines.get(0).equals(HEAD)) {
+        if (lines.isEmpty()) {
+            throw new IllegalArgumentException(path
+                    + ": the ban file is empty, so its bans are lost; restore it, or delete it to start without bans");
+        }
+        if (!lines.get(0).equals(HEAD)) {
             throw new IllegalArgumentException(
                     path + ":1: the ban file is corrupt or from a newer release; delete it to start without bans");
         }

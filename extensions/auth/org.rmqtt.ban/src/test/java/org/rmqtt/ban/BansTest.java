@@ -49,6 +49,8 @@ class BansTest {
         assertThat(file.path()).hasContent(whole);
         Files.writeString(file.path(), "rmqtt bans 2\n");
         assertThatThrownBy(file::read).hasMessageContaining("newer release");
+        Files.writeString(file.path(), "");
+        assertThatThrownBy(file::read).hasMessageContaining("is empty");
     }
 
     private static void pull(BanTable to, BanTable from, long now) {
