@@ -38,6 +38,31 @@ class BackupAndRestoreTest {
     private static final String IN_PLACE = "restore @/node.zip -f @/old/rmqtt.toml --data-dir @/old/data/1";
     private static final String MANIFEST = "rmqtt-backup/manifest";
 
+    private static final String JANUARY =
+            """
+            -----BEGIN CERTIFICATE-----
+            MIIBOjCB4KADAgECAgkA7IWyyeiE9ZowCgYIKoZIzj0EAwIwETEPMA0GA1UEAxMG
+            YS50ZXN0MB4XDTI2MDEwMTAwMDAwMFoXDTI2MDQwMTAwMDAwMFowETEPMA0GA1UE
+            AxMGYS50ZXN0MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEi+Hl8uRH3Fhgi7q4
+            bITnYMpH3k5DnaL2EPQ7Mgp/+qy5Fd5eZGOSesB8UVWKD771K2qkSqdeyBjWkKZc
+            TuW9aaMhMB8wHQYDVR0OBBYEFFJtcBHEhzBrAuY9jMOq98YrQ9fZMAoGCCqGSM49
+            BAMCA0kAMEYCIQD6hX9F3DWr3NX/mbi+1VL1B78YZp6OUR2yI5vRdNTfBwIhALM4
+            b1bYqSP6oWYmugjNj18b6GeNWeMVDHUnn6jQ4rye
+            -----END CERTIFICATE-----
+            """;
+    private static final String MARCH =
+            """
+            -----BEGIN CERTIFICATE-----
+            MIIBOTCB4KADAgECAgkA9v/qeitQI9kwCgYIKoZIzj0EAwIwETEPMA0GA1UEAxMG
+            YS50ZXN0MB4XDTI2MDMwMTAwMDAwMFoXDTI2MDUzMDAwMDAwMFowETEPMA0GA1UE
+            AxMGYS50ZXN0MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEUF3ZVm9Gkgl5AmhO
+            PKGt0kMEmMpvGBSL1bGy4zcEOwz+W1MNeoPDxY3cmmnaIz+jRQ37C7c6EnHqwfWv
+            nEtKT6MhMB8wHQYDVR0OBBYEFAQhDtmPvYzgbx8OUa3d2s7G8NXPMAoGCCqGSM49
+            BAMCA0gAMEUCIQCskWOOUM7TBcrKf7ckgeS5OS+X/3PDk6sXg9wuJODYkwIgNXzS
+            Qerha8nWU+1809/A4iP4yWQuF/L5lwnsElJ7x4s=
+            -----END CERTIFICATE-----
+            """;
+
     @TempDir
     Path root;
 
@@ -376,5 +401,35 @@ class BackupAndRestoreTest {
 
         assertThat(run(IN_PLACE + " --force")).contains("@/old/passwd was a symbolic link", "Changes to @/managed");
         assertThat(path("managed")).hasContent("bob:hash");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acme.pem", "tls/public.pem", "@/old/data/1/public.pem"})
+    void theLaterAcmeCertificateWins(String setting) throws Exception {
+        String file = setting.startsWith("@") ? setting.substring(2) : "old/" + setting;
+        String key = "-----BEGIN PRIVATE KEY-----\n";
+        write("old/plugins/rmqtt-acme.toml", setting.equals("acme.pem") ? "" : "file = '" + setting + "'");
+        write(file, JANUARY + key);
+        run(BACKUP);
+        write(file, MARCH + key);
+
+        assertThat(run(IN_PLACE + " --force")).contains(file + " has a newer ACME certificate");
+        assertThat(path(file)).hasContent(MARCH + key);
+
+        run(BACKUP + " --force");
+        write(file, JANUARY + key);
+        run(IN_PLACE + " --force");
+        assertThat(path(file)).hasContent(MARCH + key);
+    }
+
+    @Test
+    void aRestoredPasswordFileDoesNotLookEdited() throws Exception {
+        run(BACKUP);
+        write("old/passwd", "ada:hash\nbob:hash");
+        write("old/passwd.loaded", "both");
+
+        run(IN_PLACE + " --force");
+
+        assertThat(path("old/passwd.loaded")).doesNotExist();
     }
 }

@@ -73,6 +73,9 @@ public final class RestorePlan {
         }
         plan.planJars();
         plan.planData();
+        if (main != null) {
+            plan.retainNewerCertificate(main);
+        }
         if (foundsCluster) {
             Path state = target.dataDir()
                     .resolve(archive.has(DataFiles.SNAPSHOT) ? DataFiles.SNAPSHOT : DataFiles.RAFT_COPY);
@@ -187,6 +190,24 @@ public final class RestorePlan {
         }
     }
 
+    /** The archived certificate may have expired, and the CA may be unreachable. */
+    private void retainNewerCertificate(Path main) throws IOException {
+        Optional<byte[]> settings = archive.read(AcmeFile.SETTINGS_ENTRY);
+        if (settings.isEmpty()) {
+            return;
+        }
+        Path file = main.resolveSibling(AcmeFile.path(relocation.toml(settings.get())))
+                .normalize();
+        ZipEntry entry = copies.get(file);
+        if (entry != null && AcmeFile.isNewer(file, archive.read(entry))) {
+            copies.remove(file);
+            displaced.remove(file);
+            conflicts.remove(file);
+            notes.removeIf(note -> note.startsWith(file + " "));
+            notes.add(file + " has a newer ACME certificate than the archive, and stays");
+        }
+    }
+
     private void planJars() throws IOException {
         Path directory = target.pluginsDir();
         if (directory == null) {
@@ -298,6 +319,11 @@ public final class RestorePlan {
         } else {
             replace(file, root);
             copies.put(file, entry);
+            // the node would take the restore of a password file for an edit that withdraws the later users
+            Path loaded = file.resolveSibling(file.getFileName() + ".loaded");
+            if (Files.isRegularFile(loaded)) {
+                displaced.put(loaded, root);
+            }
         }
     }
 
