@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.rmqtt.support.backup.ArchiveWriter;
 import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.support.backup.FileTrees;
@@ -26,6 +27,7 @@ import org.rmqtt.support.backup.Inventory;
 import org.rmqtt.support.backup.Locks;
 import org.rmqtt.support.backup.NodeLayout;
 import org.rmqtt.support.backup.Progress;
+import org.rmqtt.support.backup.Snapshots;
 import org.rmqtt.support.file.OwnerOnly;
 import org.rmqtt.support.file.Terminal;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,28 +71,28 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
             throw new IOException("no node has run on the data directory " + dataDir + "; select one with --data-dir");
         }
         NodeDirectories.requireComplete(dataDir);
-        Path staging = dataDir.resolve(DataFiles.STAGING);
+        AtomicReference<Path> staging = new AtomicReference<>(dataDir.resolve(DataFiles.STAGING));
         try (Locks locks = new Locks()) {
             boolean isRunning = locks.lockDataDir(dataDir);
             // after Ctrl-C, the snapshots would otherwise occupy the disk until the next backup
             AtomicBoolean isLocked = new AtomicBoolean(true);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 if (isLocked.get()) {
-                    delete(staging, err);
+                    delete(staging.get(), err);
                 }
             }));
             try {
                 NodeLayout layout = layout(dataDir, isRunning);
                 if (isRunning) {
-                    takeSnapshots(dataDir, err);
+                    staging.set(takeSnapshots(dataDir, err));
                 }
                 Inventory inventory = isRunning
-                        ? Inventory.ofRunningNode(layout, staging, Inventory.ExternalFiles.INCLUDE, locks)
+                        ? Inventory.ofRunningNode(layout, staging.get(), Inventory.ExternalFiles.INCLUDE, locks)
                         : Inventory.ofStoppedNode(layout, locks);
                 String result = isStream ? stream(inventory, err) : write(inventory, err);
                 report(inventory, result, isStream ? err : out);
             } finally {
-                delete(staging, err);
+                delete(staging.get(), err);
                 isLocked.set(false);
             }
         }
@@ -136,7 +138,8 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
                 node.overrides().get("node.id"));
     }
 
-    private static void takeSnapshots(Path dataDir, PrintStream err) throws IOException {
+    /** Returns their directory. */
+    private static Path takeSnapshots(Path dataDir, PrintStream err) throws IOException {
         if (!Files.isReadable(dataDir.resolve("shell"))) {
             throw new IOException("the node is running, but its shell is not available. Wait until it has started,"
                     + " set shell.enable = true, stop the node, or use POST /api/v1/backup");
@@ -149,10 +152,20 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
             throw new IOException(
                     status == 2
                             ? "the node is still starting, or runs an earlier release; stop it, or use `rmqttd store backup`"
-                            : "the node failed to write its snapshots to " + dataDir + ": "
-                                    + answer.toString(UTF_8).strip()
-                                    + ". The backup of a stopped node needs no space there");
+                            : answer.toString(UTF_8).strip() + ". The backup of a stopped node needs no space in "
+                                    + dataDir);
         }
+        Path staging = dataDir.resolve(DataFiles.STAGING);
+        if (Files.isDirectory(staging)) {
+            return staging;
+        }
+        Path temporary = Path.of(answer.toString(UTF_8).strip());
+        if (!Snapshots.isTemporary(temporary, dataDir.resolve("shell"))) {
+            throw new IOException("the node cannot write to " + dataDir + ", and its snapshots in " + temporary
+                    + " are not visible to this command; use POST /api/v1/backup, or stop the node");
+        }
+        err.println("The node cannot write to " + dataDir + ", so the snapshots are in " + temporary);
+        return temporary;
     }
 
     /** {@code System.out} would swallow a write error. */

@@ -16,6 +16,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.support.backup.DataFiles;
+import org.rmqtt.support.backup.FileTrees;
 import org.rmqtt.support.backup.Snapshots;
 
 /** The node's part of {@code rmqttd backup}, which archives the snapshots and then deletes them. */
@@ -29,21 +30,29 @@ public final class StageBackupCommand {
     /** The node continues with the snapshots of a command that was interrupted. */
     private final Lock turn = new ReentrantLock();
 
+    /** The directory of the latest snapshots. Guarded by {@link #turn}. */
+    private Path latest;
+
     @Reference(policy = ReferencePolicy.DYNAMIC, fieldOption = FieldOption.UPDATE)
     private final List<Backup> stores = new CopyOnWriteArrayList<>();
 
     @Activate
     public StageBackupCommand(BundleContext context) {
         staging = Path.of(context.getProperty("rmqtt.data.dir"), DataFiles.STAGING);
+        latest = staging;
     }
 
-    @Descriptor("used by rmqttd backup: writes snapshots of the open stores to the data directory")
-    public void stagebackup() throws IOException, InterruptedException, TimeoutException {
+    @Descriptor(
+            "used by rmqttd backup: writes snapshots of the open stores to the data directory, or to a temporary one if that is full")
+    public String stagebackup() throws IOException, InterruptedException, TimeoutException {
         if (!turn.tryLock()) {
             throw new IOException("another backup is in progress");
         }
         try {
-            Snapshots.take(stores, staging);
+            // an interrupted command has not deleted them
+            FileTrees.delete(latest);
+            latest = Snapshots.take(stores, staging);
+            return latest.toAbsolutePath().toString();
         } finally {
             turn.unlock();
         }

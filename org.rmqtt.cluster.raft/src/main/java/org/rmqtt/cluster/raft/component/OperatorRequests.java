@@ -51,6 +51,9 @@ final class OperatorRequests {
     /** The last applied log entry when the current backup was requested. */
     private long backupIndex;
 
+    /** How many snapshots had failed by then. */
+    private long failedSnapshots;
+
     private boolean isDownloading;
 
     private record Download(Path target, CompletableFuture<String> done) {}
@@ -110,6 +113,7 @@ final class OperatorRequests {
         RaftNode server = view.get().server();
         if (server != null && open == null && !isDownloading) {
             backupIndex = server.appliedIndex();
+            failedSnapshots = server.failedSnapshots();
         }
         Optional.ofNullable(download.peek()).ifPresent(this::stepDownload);
         try {
@@ -175,6 +179,10 @@ final class OperatorRequests {
         RaftNode server = running();
         // a busy cluster has always applied more by the time that a snapshot is written
         if (!server.hasSnapshotAt(backupIndex)) {
+            if (server.failedSnapshots() > failedSnapshots) {
+                throw new IllegalStateException(
+                        "the node cannot write a Raft snapshot; check the free space of storage.dir");
+            }
             server.snapshot();
             return Optional.empty();
         }

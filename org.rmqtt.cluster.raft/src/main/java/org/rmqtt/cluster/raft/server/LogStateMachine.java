@@ -41,6 +41,7 @@ final class LogStateMachine extends BaseStateMachine {
     private final ExecutorService writer;
     private final long needed;
     private final LongAdder snapshots = new LongAdder();
+    private final LongAdder failedSnapshots = new LongAdder();
     private final AtomicReference<Future<?>> writing = new AtomicReference<>();
     private volatile CommitMark mark;
     private volatile TransactionContext started;
@@ -265,6 +266,7 @@ final class LogStateMachine extends BaseStateMachine {
             purge();
         } catch (IOException | RuntimeException e) {
             captured = store.latestIndex();
+            failedSnapshots.increment();
             LOG.error("Raft snapshot at log entry {} failed: {}", at.getIndex(), e.toString());
         }
     }
@@ -303,6 +305,10 @@ final class LogStateMachine extends BaseStateMachine {
 
     long copySnapshot(Path target) throws IOException {
         return store.copyLatest(target);
+    }
+
+    long failedSnapshots() {
+        return failedSnapshots.sum();
     }
 
     long snapshots() {

@@ -531,6 +531,11 @@ public final class RaftNode implements AutoCloseable {
                 });
     }
 
+    /** How many snapshots could not be written. */
+    public long failedSnapshots() {
+        return machine.failedSnapshots();
+    }
+
     /** The index of the last applied log entry. */
     public long appliedIndex() {
         return machine.appliedIndex();

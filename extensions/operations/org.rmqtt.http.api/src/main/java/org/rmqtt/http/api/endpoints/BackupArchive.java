@@ -56,13 +56,15 @@ public final class BackupArchive {
         if (!turn.tryAcquire()) {
             throw new ApiException(409, "another backup is in progress");
         }
+        Path snapshots = staging;
         try (Locks locks = new Locks()) {
-            Inventory inventory = collect(locks);
+            snapshots = takeSnapshots();
+            Inventory inventory = collect(snapshots, locks);
             inventory.notes().forEach(note -> LOG.warn("Backup is incomplete. {}", note));
             ArchiveWriter.write(inventory, release(), Instant.now(), out, LOG::debug);
         } finally {
             try {
-                FileTrees.delete(staging);
+                FileTrees.delete(snapshots);
             } finally {
                 turn.release();
             }
@@ -70,17 +72,24 @@ public final class BackupArchive {
         out.close();
     }
 
-    private Inventory collect(Locks locks) {
+    private Inventory collect(Path snapshots, Locks locks) {
         Path dataDir = staging.toAbsolutePath().getParent();
         try {
-            Snapshots.take(stores.get(), staging);
             NodeLayout layout = NodeLayout.ofLastStart(dataDir)
                     .orElseGet(() -> NodeLayout.current(
                             dataDir,
                             property("rmqtt.config.file").map(Path::of).orElse(null),
                             property("felix.fileinstall.dir").map(Path::of).orElse(null),
                             Long.toString(node)));
-            return Inventory.ofRunningNode(layout, staging, Inventory.ExternalFiles.OMIT, locks);
+            return Inventory.ofRunningNode(layout, snapshots, Inventory.ExternalFiles.OMIT, locks);
+        } catch (IOException e) {
+            throw new ApiException(500, "backup failed: " + e.getMessage());
+        }
+    }
+
+    private Path takeSnapshots() {
+        try {
+            return Snapshots.take(stores.get(), staging);
         } catch (IOException e) {
             throw new ApiException(500, "backup failed: " + e.getMessage());
         } catch (TimeoutException e) {
