@@ -12,6 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Tools;
@@ -74,5 +75,39 @@ class AuthFileIT {
                 stays.ping();
             }
         }
+    }
+
+    @Test
+    void whatIsInEffectButNotPersistedSucceedsWithTheNodesError() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                .key("plugins.default_startups", "['rmqtt-auth-file', 'rmqtt-http-api']")
+                .start()) {
+            Api open = new Api(broker);
+            open.await("/bans", answer -> answer.status() == 200);
+            open.call("PUT", "/users", "{\"username\": \"pump\", \"password\": \"pw\"}");
+            // a directory in the place of the temporary file makes each write fail
+            for (String file : List.of("config/passwd", "data/config/users", "data/bans", "data/http-api-tokens")) {
+                Files.createDirectories(directory.resolve(file + ".new/occupied"));
+            }
+            Api secured = new Api(broker, "Authorization", "Bearer hush");
+
+            assertThat(List.of(
+                            open.call("DELETE", "/users?username=pump", null),
+                            open.post("/bans", "{\"kind\": \"username\", \"value\": \"eve\", \"duration\": \"1h\"}"),
+                            open.call(
+                                    "PUT", "/plugins/all/rmqtt-http-api/config", "{\"http_bearer_token\": \"hush\"}")))
+                    .allSatisfy(AuthFileIT::assertNotPersisted);
+            assertThat(code(broker, "pump", "pw")).isEqualTo(BAD_CREDENTIALS);
+            assertThat(open.get("/bans").status()).isEqualTo(401);
+
+            assertNotPersisted(
+                    secured.call("PUT", "/plugins/1/rmqtt-http-api/config", "{\"http_bearer_token\": null}"));
+            assertThat(open.get("/bans").text()).contains("eve");
+        }
+    }
+
+    private static void assertNotPersisted(Api.Answer answer) {
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        assertThat(answer.text()).contains("\"node_id\":1,\"error\"", "in effect", "persisted");
     }
 }

@@ -20,6 +20,7 @@ import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.AccessActions;
 import org.rmqtt.http.api.node.ClusterChanges;
+import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.support.hash.GeneratedSecret;
 
@@ -228,7 +229,18 @@ public final class AccessEndpoints {
         body.only(BAN);
         Ban ban = AccessActions.checked(() -> Ban.of(
                 body.required("kind"), body.required("value"), body.required("duration"), body.word("reason", "")));
-        return keeper().add(ban).exceptionally(AccessEndpoints::fail).thenApply(done -> Reply.json(show(ban)));
+        Bans keeper = keeper();
+        return keeper.add(ban).handle((done, failure) -> {
+            JsonObject json = show(ban);
+            if (failure != null) {
+                if (keeper.find(ban.kind(), ban.value()).filter(ban::equals).isEmpty()) {
+                    return fail(failure);
+                }
+                // it is in effect, but not persisted
+                json.add("errors", new NodeAnswers(Map.of(queries.self(), Failures.reason(failure))).errors());
+            }
+            return Reply.json(json);
+        });
     }
 
     /** Such as a missing quorum, which is no bug. */

@@ -18,6 +18,8 @@ import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.Drain;
+import org.rmqtt.http.api.node.EachNode;
+import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.NodeQueries;
 
 /** All endpoints, by RMQTT's paths. */
@@ -329,7 +331,10 @@ public final class Endpoints {
         }
         boolean leavesCluster =
                 what.equals("plugin.unload") && request.path("plugin").equals(NodeQueries.RAFT);
-        return json(queries.ask(request.node(), what, with))
+        long node = request.node();
+        return json(queries.ask(node, what, with).thenApply(answer -> EachNode.unpersistedReason(answer)
+                        .<JsonElement>map(reason -> Json.of("errors", new NodeAnswers(Map.of(node, reason)).errors()))
+                        .orElse(answer)))
                 .thenApply(reply -> leavesCluster ? reply.withNotice(LEFT_CLUSTER) : reply);
     }
 }

@@ -87,13 +87,25 @@ public final class AccessActions {
     /** Gives a user a hash, or removes one that comes without. */
     CompletionStage<JsonElement> setUser(JsonObject with) {
         String name = with.get("username").getAsString();
-        return edit(() -> {
-            if (with.has("hash")) {
-                users().put(name, with.get("hash").getAsString());
-            } else if (!users().remove(name)) {
+        if (with.has("hash")) {
+            return edit(() -> users().put(name, with.get("hash").getAsString()));
+        }
+        return CompletableFuture.supplyAsync(() -> checked(() -> remove(users(), name)), executor);
+    }
+
+    private static JsonElement remove(Users users, String name) {
+        boolean existed = users.all().containsKey(name);
+        try {
+            if (!users.remove(name)) {
                 throw ApiException.missing("unknown user " + name);
             }
-        });
+            return new JsonPrimitive("ok");
+        } catch (IOException e) {
+            if (existed && !users.all().containsKey(name)) {
+                return EachNode.unpersisted(e.getMessage());
+            }
+            throw new ApiException(500, e.getMessage());
+        }
     }
 
     /** Sets the hashes of several users, which are the fields of {@code hashes}. */

@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,20 @@ import org.rmqtt.http.api.http.Reply;
 
 /** Makes a change on several nodes, and says how it went on each. */
 public record EachNode(NodeQueries queries) {
+    private static final String UNPERSISTED = "not_persisted";
+
+    /** A node's answer if the change is in effect there, but not on its disk. The request succeeds, and reports an error for that node. */
+    static JsonElement unpersisted(String reason) {
+        return Json.of(UNPERSISTED, reason);
+    }
+
+    /** The reason in an {@link #unpersisted} answer; empty for any other. */
+    public static Optional<String> unpersistedReason(JsonElement answer) {
+        return answer instanceof JsonObject fields && fields.has(UNPERSISTED)
+                ? Optional.of(fields.get(UNPERSISTED).getAsString())
+                : Optional.empty();
+    }
+
     /**
      * Does the same on some nodes; says of each how it went. It is an error if it went wrong on all. This node comes last: a
      * change may cut it off from one that has not answered yet.
@@ -54,7 +69,10 @@ public record EachNode(NodeQueries queries) {
         return change.toCompletableFuture().handle((answer, failure) -> {
             JsonObject row = new JsonObject();
             row.addProperty("node_id", node);
-            if (failure == null) {
+            Optional<String> unpersisted = unpersistedReason(answer);
+            if (unpersisted.isPresent()) {
+                row.addProperty("error", unpersisted.get());
+            } else if (failure == null) {
                 row.addProperty("result", "ok");
             } else {
                 row.addProperty("error", Failures.reason(failure));

@@ -101,8 +101,7 @@ public final class PluginActions {
             case "plugin.config":
                 return config(name);
             case "plugin.set":
-                set(name, with.getAsJsonObject("config"));
-                return new JsonPrimitive("ok");
+                return set(name, with.getAsJsonObject("config"));
             case "plugin.reload":
                 // files are read when they change; what Config Admin has is what acts
                 return new JsonPrimitive("ok");
@@ -196,7 +195,7 @@ public final class PluginActions {
     }
 
     /** Gives a plug-in some other values; null removes a key. Those that are not named stay, and so do secrets that are as they are shown. */
-    private void set(String plugin, JsonObject values) throws IOException {
+    private JsonElement set(String plugin, JsonObject values) throws IOException {
         Map<String, Object> changes = changes(plugin, values);
         Object token = plugin.equals(ApiSettings.PLUGIN) ? changes.remove(Tokens.MAIN) : null;
         try {
@@ -204,8 +203,13 @@ public final class PluginActions {
         } catch (IllegalArgumentException e) {
             throw ApiException.bad(e.getMessage());
         }
-        if (token != null) {
-            tokens.replaceMain(token.toString());
+        try {
+            if (token != null) {
+                tokens.replaceMain(token.toString());
+            }
+            return new JsonPrimitive("ok");
+        } catch (ApiException notPersisted) {
+            return EachNode.unpersisted(notPersisted.getMessage());
         }
     }
 
@@ -228,8 +232,9 @@ public final class PluginActions {
         Map<String, Object> changes = new TreeMap<>();
         values.entrySet().forEach(entry -> {
             String key = entry.getKey();
-            if (entry.getValue().isJsonNull() && !(plugin.equals(ApiSettings.PLUGIN) && key.equals(Tokens.MAIN))) {
-                changes.put(key, null);
+            if (entry.getValue().isJsonNull()) {
+                // an empty main token stands for none
+                changes.put(key, plugin.equals(ApiSettings.PLUGIN) && key.equals(Tokens.MAIN) ? "" : null);
             } else if (!KeyCatalog.isSecret(key, properties.get(key)) || !HIDDEN.equals(entry.getValue())) {
                 changes.put(key, property(plugin, key, entry.getValue()));
             }
