@@ -131,6 +131,7 @@ class BackupIT {
             api(broker)
                     .post("/accounts", "{\"name\":\"ada\",\"scope\":\"administer\",\"password\":\"a long password\"}");
             assertThat(download(broker, operator)).isEqualTo(403);
+            assertAFailedRaftSnapshotIsReported(broker);
 
             ofNode = files(directory.resolve("old/data"));
             assertThat(download(broker, TOKEN)).isEqualTo(200);
@@ -152,6 +153,20 @@ class BackupIT {
             assertThat(api(broker).get("/tokens").text()).contains("night-shift");
             assertThat(api(broker).get("/accounts").text()).contains("ada");
         }
+    }
+
+    /** A file in the place of Ratis' temporary directory stands for a full disk. */
+    private void assertAFailedRaftSnapshotIsReported(BrokerProcess broker) throws Exception {
+        Path raft = directory.resolve("old/data/raft");
+        String vote = files(raft).stream()
+                .filter(name -> name.endsWith("current/raft-meta"))
+                .findFirst()
+                .orElseThrow();
+        Path temporary = raft.resolve(vote.replace("current/raft-meta", "tmp"));
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary);
+        assertThat(api(broker).post("/backup", "").text()).contains("cannot write a Raft snapshot");
+        Files.delete(temporary);
     }
 
     private static void assertNothingIsMissing(List<String> files, List<String> entries) throws IOException {
