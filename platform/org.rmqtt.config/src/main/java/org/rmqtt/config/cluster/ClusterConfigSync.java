@@ -12,10 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -72,11 +73,11 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     private final DriftWatch drift;
     private final Revisions revisions;
     private final PendingRevocations revocations;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread worker = new Thread(task, "rmqtt-cluster-config");
-        worker.setDaemon(true);
-        return worker;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(daemon("rmqtt-cluster-config"));
+
+    /** Begins revocations, because {@link #thread} may be waiting for a disk. */
+    private final ExecutorService revoker = Executors.newSingleThreadExecutor(daemon("rmqtt-revocations"));
 
     @Reference(policy = ReferencePolicy.DYNAMIC, fieldOption = FieldOption.UPDATE)
     final List<ConfigScope> offered = new CopyOnWriteArrayList<>();
@@ -114,9 +115,18 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
                 Path.of(context.getProperty("rmqtt.data.dir")), log, this::scopes, applier::appliedVersion, thread);
     }
 
+    private static ThreadFactory daemon(String name) {
+        return task -> {
+            Thread worker = new Thread(task, name);
+            worker.setDaemon(true);
+            return worker;
+        };
+    }
+
     @Deactivate
     void deactivate() {
         thread.shutdownNow();
+        revoker.shutdownNow();
         openGate();
     }
 
@@ -135,8 +145,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
                 DriftWatch.SUBJECT,
                 question -> CompletableFuture.supplyAsync(() -> drift.answer(question.bytes()), thread));
         next.answerLater(
-                PendingRevocations.SUBJECT,
-                question -> on(ForkJoinPool.commonPool(), () -> revocations.answer(question.bytes())));
+                PendingRevocations.SUBJECT, question -> on(revoker, () -> revocations.answer(question.bytes())));
         every(POLL_MILLIS, () -> catchUp(false));
         every(COMPARE_MILLIS, () -> {
             catchUp(!applier.failures().isEmpty());
@@ -330,8 +339,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
 
     @Override
     public CompletionStage<Revoked> revoke(String author, String scope, String key) {
-        // not on the thread, which may be waiting for a disk
-        return on(ForkJoinPool.commonPool(), () -> revocations.revoke(author, scope + "/" + key, network()));
+        return on(revoker, () -> revocations.revoke(author, scope + "/" + key, network()));
     }
 
     private synchronized PeerNetwork network() {
