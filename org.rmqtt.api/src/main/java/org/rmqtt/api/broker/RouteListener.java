@@ -29,4 +29,10 @@ public interface RouteListener {
 
     /** There is one subscription less with this filter. */
     void removed(String filter);
+
+    /**
+     * The calls so far reflect the log up to this index, which means the same on all nodes of a cluster. It follows {@link #reset} and each
+     * command, before the command is acknowledged.
+     */
+    default void applied(long index) {}
 }

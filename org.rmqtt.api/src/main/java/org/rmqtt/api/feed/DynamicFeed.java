@@ -1,6 +1,7 @@
 package org.rmqtt.api.feed;
 
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -17,4 +18,10 @@ public interface DynamicFeed extends Feed {
      * @throws IllegalArgumentException if one is not a plain topic filter
      */
     void setFilters(Set<String> filters);
+
+    /**
+     * Completes when the filters that were set last, or later ones, are in effect as SUBACK means it. It also completes if they are refused,
+     * or if another node reads the feed.
+     */
+    CompletionStage<Void> filtersApplied();
 }

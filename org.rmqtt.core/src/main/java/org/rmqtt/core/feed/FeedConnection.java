@@ -34,6 +34,7 @@ import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.SubAck;
 import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
@@ -322,9 +323,14 @@ class FeedConnection extends InnerConnection {
     @Override
     protected void answered(MqttPacket packet) {
         isAsking = false;
+        boolean wasChanging = isChanging;
         isChanging = false;
         if (packet instanceof SubAck answer && answer.reasons().stream().noneMatch(ReasonCode::isError)) {
             isSubscribed = true;
+            whenChanged.run();
+        } else if (wasChanging
+                && packet instanceof UnsubAck answer
+                && answer.reasons().stream().noneMatch(ReasonCode::isError)) {
             whenChanged.run();
         }
     }

@@ -2,9 +2,9 @@ package org.rmqtt.core.feed;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -15,8 +15,7 @@ final class NodeDynamicFeed extends NodeFeed implements DynamicFeed {
 
     private final Feeds feeds;
 
-    /** Null unless the filters were set since this node began to read the feed. */
-    private volatile @Nullable Set<String> wanted;
+    private final FilterRequests requests = new FilterRequests();
 
     NodeDynamicFeed(Feeds feeds, FeedSettings settings, Function<SessionLoop, FeedConnection> connector) {
         super(feeds, settings, Set.of(), connector);
@@ -28,19 +27,28 @@ final class NodeDynamicFeed extends NodeFeed implements DynamicFeed {
         if (!filters.stream().allMatch(filter -> Topics.isValidFilter(filter) && !filter.startsWith("$share/"))) {
             throw new IllegalArgumentException("a feed accepts only plain topic filters");
         }
-        wanted = new HashSet<>(filters);
+        requests.add(new HashSet<>(filters));
         feeds.poke();
+    }
+
+    @Override
+    public CompletionStage<Void> filtersApplied() {
+        return requests.applied();
     }
 
     @Override
     void subscribe(Seat current) {
         if (current.isElsewhere()) {
-            wanted = null;
+            requests.clear();
         }
-        Set<String> filters = wanted;
+        boolean takesStep = current.isIdle();
+        Set<String> filters = requests.wanted(takesStep);
         if (filters == null) {
             filters = seats().flatMap(seat -> seat.filters().stream()).collect(Collectors.toSet());
         }
         current.reconcile(filters, feeds::poke);
+        if (takesStep && requests.stepTaken(current.isSubscribed())) {
+            feeds.poke();
+        }
     }
 }

@@ -183,6 +183,11 @@ final class Seat {
         }
     }
 
+    /** Whether {@link #reconcile} can take a step, because the state shows the result of the previous one. */
+    boolean isIdle() {
+        return !isOutdated && connection().filter(FeedConnection::isConnected).isPresent();
+    }
+
     /** It takes no more, and ends when it is empty; tells whether nothing comes any more. */
     boolean retire() {
         boolean isQuiet = quietLooks >= QUIET_LOOKS && !wasAppendedTo.get();

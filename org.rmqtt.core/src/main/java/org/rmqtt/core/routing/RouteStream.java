@@ -33,6 +33,13 @@ public final class RouteStream {
             }
         }
         listener.run(each -> each.reset(filters));
+        applied(table, table.shown().appliedIndex());
+    }
+
+    synchronized void applied(RoutingTable table, long index) {
+        if (table == source) {
+            listener.run(each -> each.applied(index));
+        }
     }
 
     synchronized void changed(RoutingTable table, ClientRecord client, Subscription subscription, boolean isAdded) {

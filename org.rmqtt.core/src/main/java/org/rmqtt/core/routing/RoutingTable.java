@@ -303,6 +303,9 @@ public final class RoutingTable implements StateObserver {
             moving = false;
             stamp.incrementAndGet();
         }
+        for (RouteStream stream : streams) {
+            stream.applied(this, newIndex);
+        }
     }
 
     /** Does something quick while readers wait as if clients moved: who finds this table meanwhile finds all of it done. */

@@ -240,6 +240,11 @@ final class FaultyPlugin
     }
 
     @Override
+    public void applied(long index) {
+        at("RouteListener.applied", true);
+    }
+
+    @Override
     public void removed(String filter) {
         at("RouteListener.removed", true);
     }

@@ -129,6 +129,7 @@ final class HookMatrix {
             refuses("LinkGate.refusal", HookScenarios::connectAsLink)
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
             harmless("RouteListener.added", HookScenarios::watchRoutes, "SUCCESS [SUCCESS]"),
+            harmless("RouteListener.applied", HookScenarios::watchRoutes, "SUCCESS [SUCCESS]"),
             harmless("RouteListener.removed", HookScenarios::watchRoutes, "SUCCESS [SUCCESS]"),
             harmless("RouteListener.reset", HookScenarios::watchRoutes, "SUCCESS [SUCCESS]"),
             row("MessageStore.count", HookScenarios::readGauge, "7", "0"),

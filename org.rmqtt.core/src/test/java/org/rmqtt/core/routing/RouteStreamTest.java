@@ -24,6 +24,7 @@ import org.rmqtt.topic.tree.TopicTrees;
 class RouteStreamTest implements RouteListener {
 
     private final List<String> calls = new ArrayList<>();
+    private final List<Long> indexes = new ArrayList<>();
     private final RouteStream stream =
             new RouteStream(new Hooks(SystemEnvironment.INSTANCE, new Counters(SystemEnvironment.INSTANCE, 1))
                     .monitor()
@@ -94,6 +95,19 @@ class RouteStreamTest implements RouteListener {
         routing.detach(stream);
         first.connect("two", "d");
         assertThat(calls).containsExactly("[a, a, b]", "-a", "-b", "+c");
+    }
+
+    @Override
+    public void applied(long index) {
+        indexes.add(index);
+    }
+
+    @Test
+    void theSnapshotAndEachCommandHaveTheirLogIndex() {
+        long start = first.state.appliedIndex();
+        routing.attach(stream, first.state);
+        first.connect("one", "a");
+        assertThat(indexes).containsExactly(start, start + 1, start + 2);
     }
 
     @Test

@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
@@ -145,6 +147,11 @@ public final class Site {
         if (feed instanceof DynamicFeed dynamic) {
             dynamic.setFilters(filters);
         }
+    }
+
+    /** See {@link DynamicFeed#filtersApplied}. */
+    public CompletionStage<Void> filtersApplied() {
+        return feed instanceof DynamicFeed dynamic ? dynamic.filtersApplied() : CompletableFuture.completedFuture(null);
     }
 
     /** What it calls itself there, as RMQTT does: {@code prefix:name:egress:node}. The node is 0 if any node of a cluster may run it. */

@@ -37,6 +37,9 @@ final class Announcement {
     static final char ADDED = '+';
     static final char REMOVED = '-';
 
+    /** The log index that the next commit reflects. The dialing side can ask for one, with a message on {@link #TOPIC}. */
+    static final char INDEX = 'i';
+
     /** The filters that were added and not removed are the interest now. */
     static final char COMMIT = '.';
 

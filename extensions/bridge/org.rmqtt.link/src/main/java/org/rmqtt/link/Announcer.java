@@ -28,6 +28,7 @@ final class Announcer {
     private final String controlId;
     private final String sessionId;
     private final @Nullable Tenant tenant;
+    private TopicMapping mapping = TopicMapping.IDENTITY;
     private final Announcement out = new Announcement(this::send);
     private final RetainedCopies copies;
     private @Nullable Interest interest;
@@ -66,17 +67,37 @@ final class Announcer {
     }
 
     private void begin(Table grant, List<RouteView> subscriptions) {
+        mapping = new TopicMapping(tenant, grant.text("prefix"));
         out.add(Announcement.FEATURES, List.of(Feature.own()));
         out.add(Announcement.OFFERED, grant.texts("out"));
-        out.add(Announcement.SUBSCRIBED, local(subscriptions.stream().map(RouteView::text)));
-        List<String> topics = grant.texts("in").stream().map(this::mount).toList();
+        out.add(Announcement.SUBSCRIBED, toSite(subscriptions.stream().map(RouteView::text)));
+        List<String> topics = incoming(grant, mapping);
         // copies that an earlier connection has left
         justRemoved.addAll(topics);
-        interest = context.filters().watch(topics, this::announce);
+        interest = context.filters().watch(controlId, topics, this::announce);
     }
 
+    /** The mounted filters of a grant's {@code in}. */
+    static List<String> incoming(Table grant, TopicMapping mapping) {
+        return grant.texts("in").stream()
+                .map(mapping::siteToMounted)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    @SuppressWarnings("ReferenceEquality")
     private void announce() {
-        FilterSet next = Objects.requireNonNull(Objects.requireNonNull(interest).filters());
+        Interest current = Objects.requireNonNull(interest);
+        FilterSet next = Objects.requireNonNull(current.filters());
+        if (next != announced) {
+            addChanges(next);
+        }
+        out.add(Announcement.INDEX, List.of(Long.toString(current.index())));
+        out.add(Announcement.COMMIT, List.of(""));
+        out.flush();
+    }
+
+    private void addChanges(FilterSet next) {
         Set<String> before =
                 Objects.requireNonNullElse(announced, FilterSet.EMPTY).filters();
         List<String> gone = before.stream()
@@ -84,10 +105,8 @@ final class Announcer {
                 .toList();
         announced = next;
         justRemoved.addAll(gone);
-        out.add(Announcement.ADDED, local(next.filters().stream().filter(filter -> !before.contains(filter))));
-        out.add(Announcement.REMOVED, local(gone.stream()));
-        out.add(Announcement.COMMIT, List.of(""));
-        out.flush();
+        out.add(Announcement.ADDED, toSite(next.filters().stream().filter(filter -> !before.contains(filter))));
+        out.add(Announcement.REMOVED, toSite(gone.stream()));
     }
 
     private String mount(String topic) {
@@ -96,8 +115,8 @@ final class Announcer {
                 : Objects.requireNonNull(tenant.mount(topic), "the filter is too long for a tenant");
     }
 
-    private Collection<String> local(Stream<String> filters) {
-        return (tenant == null ? filters : filters.map(tenant::local).filter(Objects::nonNull)).toList();
+    private Collection<String> toSite(Stream<String> filters) {
+        return filters.map(mapping::mountedToSite).filter(Objects::nonNull).toList();
     }
 
     private void send(byte[] payload) {

@@ -12,6 +12,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.TopicFilter;
@@ -47,6 +49,7 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
 
     private final String clientId;
     private final Consumer<Set<String>> onInterest;
+    private final LongConsumer onIndex;
     private final IntConsumer onCount;
     private final DialerStage stages;
     private final Frames frames = new Frames();
@@ -57,6 +60,8 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     private volatile Set<Feature> features = Set.of();
     private volatile @Nullable Channel channel;
     private long sequence;
+    private long index;
+    private boolean hasChanged = true;
     private long bytes;
     private volatile long receivedNanos;
 
@@ -64,10 +69,17 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
      * For one connection of a link.
      *
      * @param onInterest gets each complete interest of the server, and must not keep the set
+     * @param onIndex gets the log index of each announcement after that, also if the interest has not changed
      * @param onCount gets the number of the session's subscriptions, with each heartbeat
      */
-    ControlSession(String name, Consumer<Set<String>> onInterest, IntConsumer onCount, DialerStage stages) {
+    ControlSession(
+            String name,
+            Consumer<Set<String>> onInterest,
+            LongConsumer onIndex,
+            IntConsumer onCount,
+            DialerStage stages) {
         this.stages = stages;
+        this.onIndex = onIndex;
         this.onCount = onCount;
         this.clientId = LinkIds.PREFIX + name + "/" + UUID.randomUUID();
         this.onInterest = onInterest;
@@ -107,11 +119,7 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     }
 
     private void write(Channel open, byte[] content, CompletableFuture<Void> written) {
-        open.writeAndFlush(MqttMessageBuilders.publish()
-                        .topicName(Frames.TOPIC)
-                        .qos(MqttQoS.AT_MOST_ONCE)
-                        .payload(Unpooled.wrappedBuffer(frames.write(content)))
-                        .build())
+        open.writeAndFlush(publish(Frames.TOPIC, frames.write(content)))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
                 .addListener(done -> {
                     if (done.isSuccess()) {
@@ -120,6 +128,22 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
                         written.completeExceptionally(done.cause());
                     }
                 });
+    }
+
+    /** Asks the server to announce its interest as of a log index. Any thread. */
+    void request(long wantedIndex) {
+        Objects.requireNonNull(channel)
+                .writeAndFlush(
+                        publish(Announcement.TOPIC, Long.toString(wantedIndex).getBytes(StandardCharsets.UTF_8)))
+                .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    private static MqttPublishMessage publish(String topic, byte[] payload) {
+        return MqttMessageBuilders.publish()
+                .topicName(topic)
+                .qos(MqttQoS.AT_MOST_ONCE)
+                .payload(Unpooled.wrappedBuffer(payload))
+                .build();
     }
 
     @Override
@@ -169,12 +193,14 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     }
 
     private void apply(char kind, String text) throws IOException {
+        hasChanged |= kind == Announcement.ADDED || kind == Announcement.REMOVED;
         switch (kind) {
             case Announcement.FEATURES -> features = Feature.parse(text);
             case Announcement.OFFERED -> add(offered, text);
             case Announcement.SUBSCRIBED -> add(subscribed, text);
             case Announcement.ADDED -> add(interest, text);
             case Announcement.REMOVED -> bytes -= interest.remove(text) ? weight(text) : 0;
+            case Announcement.INDEX -> index = InterestStamps.parse(text);
             case Announcement.COMMIT -> commit();
             case Announcement.COUNT -> onCount.accept(Integer.parseInt(text));
             case Announcement.ERROR -> throw new IOException("the server ended the link: " + text);
@@ -196,7 +222,11 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     }
 
     private void commit() {
-        onInterest.accept(interest);
+        if (hasChanged) {
+            hasChanged = false;
+            onInterest.accept(interest);
+        }
+        onIndex.accept(index);
         if (!greeting.isDone()) {
             greeting.complete(new Greeting(new HashSet<>(offered), new HashSet<>(subscribed)));
         }

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
@@ -11,6 +12,7 @@ import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption.RetainedHandlingPolicy;
 import io.netty.handler.codec.mqtt.MqttUnsubAckMessage;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jetbrains.annotations.Nullable;
@@ -32,6 +34,9 @@ final class DataSession implements SessionHandler {
     private final RetainedCopies copies;
     private final DialerStage stages;
     private volatile Set<String> listed = Set.of();
+    private volatile @Nullable InterestBarrier barrier;
+    private volatile boolean hasStamps;
+    private volatile boolean hasSwept;
     private volatile @Nullable RemoteSubscriptions subscriptions;
     private volatile @Nullable FilterSet serverInterest;
 
@@ -43,8 +48,16 @@ final class DataSession implements SessionHandler {
     }
 
     /** Prepares a connection, with the subscriptions that the server has listed. */
-    void begin(Set<String> subscribed) {
+    void begin(Set<String> subscribed, InterestBarrier newBarrier, boolean isStamped) {
         listed = subscribed;
+        hasSwept = false;
+        barrier = newBarrier;
+        hasStamps = isStamped;
+    }
+
+    /** Those of the open connection. */
+    RemoteSubscriptions subscriptions() {
+        return Objects.requireNonNull(subscriptions);
     }
 
     /** The connection has ended. */
@@ -60,9 +73,9 @@ final class DataSession implements SessionHandler {
     void reconcile(FilterSet interest) {
         RemoteSubscriptions current = subscriptions;
         if (current != null) {
-            boolean isFirst = current.possible() == null;
             current.reconcile(interest, System.nanoTime());
-            if (isFirst) {
+            if (!hasSwept) {
+                hasSwept = true;
                 // copies that an earlier connection has left
                 copies.sweep(BridgeSettings.topics(site.settings(), true));
             }
@@ -122,12 +135,24 @@ final class DataSession implements SessionHandler {
 
     @Override
     public @Nullable CompletionStage<?> delay(MqttPublishMessage packet) {
-        return stages.delay(packet);
+        CompletionStage<?> delay = Objects.requireNonNull(barrier).delay(hasStamps ? stamp(packet) : 0);
+        return delay == null ? stages.delay(packet) : delay;
+    }
+
+    private static long stamp(MqttPublishMessage packet) {
+        long stamp = 0;
+        for (MqttProperties.MqttProperty<?> user :
+                packet.variableHeader().properties().getProperties(MqttProperties.USER_PROPERTY)) {
+            if (user.value() instanceof MqttProperties.StringPair pair && pair.key.equals(InterestStamps.PROPERTY)) {
+                stamp = InterestStamps.parse(pair.value);
+            }
+        }
+        return stamp;
     }
 
     @Override
     public @Nullable Message incoming(Message message) {
-        return stages.incoming(message);
+        return stages.incoming(hasStamps ? InterestStamps.remove(message) : message);
     }
 
     @Override

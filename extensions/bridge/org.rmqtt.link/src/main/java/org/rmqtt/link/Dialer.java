@@ -2,7 +2,9 @@ package org.rmqtt.link;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.bridge.Link;
@@ -13,7 +15,7 @@ import org.rmqtt.bridge.mqtt.SessionHandler;
 /** The dialing side of a link: a control connection and a data connection, which open and fail together. */
 final class Dialer implements Link {
 
-    private record Control(ControlSession session, Link connection) {}
+    private record Control(ControlSession session, Link connection, InterestBarrier barrier) {}
 
     private final LinkContext context;
     private final Site site;
@@ -21,8 +23,12 @@ final class Dialer implements Link {
     private final DialerStage stages;
     private final DataSession session;
     private final Link data;
-    private @Nullable Control control;
+    private volatile @Nullable Control control;
     private @Nullable Interest interest;
+    private @Nullable SubscribeAhead ahead;
+
+    /** Whether the filters have been sent for the messages until the next flush, which were all queued before the first of them. */
+    private boolean isPrepared;
 
     Dialer(LinkContext context, Site site) {
         this.context = context;
@@ -40,20 +46,42 @@ final class Dialer implements Link {
             throw new IOException(obstacle);
         }
         // first, so that no message goes to a server that has not granted the link
-        ControlSession announcements =
-                new ControlSession(site.settings().text("name"), this::setServerInterest, session::counted, stages);
+        InterestBarrier barrier = new InterestBarrier(
+                index -> Objects.requireNonNull(control).session.request(index),
+                System::nanoTime,
+                site.timeout().toNanos());
+        ControlSession announcements = new ControlSession(
+                site.settings().text("name"),
+                this::setServerInterest,
+                index -> barrier.announced(index, site.filtersApplied()),
+                session::counted,
+                stages);
         Link connection = SessionHandler.link(site, announcements);
-        control = new Control(announcements, connection);
+        control = new Control(announcements, connection, barrier);
         connection.open();
         ControlSession.Greeting greeting =
                 announcements.awaitGreeting(site.settings().duration("connect_timeout"));
         if (!site.isTest()) {
             Set<String> in = Interest.intersect(greeting.offered(), BridgeSettings.topics(site.settings(), true));
-            interest = context.filters().watch(List.copyOf(in), site::wake);
-            session.begin(greeting.subscribed());
+            Interest watched = context.filters().watch(session.clientId(), List.copyOf(in), site::wake);
+            interest = watched;
+            session.begin(greeting.subscribed(), barrier, announcements.has(Feature.INTEREST));
             stages.opening(announcements);
             data.open();
+            isPrepared = false;
+            ahead = new SubscribeAhead(
+                    context.filters().cursor(List.copyOf(in)),
+                    () -> refresh(watched),
+                    session.subscriptions(),
+                    site.timeout().toNanos());
         }
+    }
+
+    private @Nullable FilterSet refresh(Interest watched) throws InterruptedException, ExecutionException {
+        context.thread()
+                .submit(() -> context.filters().refresh(watched, System.nanoTime()))
+                .get();
+        return watched.filters();
     }
 
     private void setServerInterest(Set<String> announced) {
@@ -64,11 +92,13 @@ final class Dialer implements Link {
 
     @Override
     public boolean send(Parcel parcel) throws Exception {
-        return data.send(parcel);
+        isPrepared = isPrepared || Objects.requireNonNull(ahead).prepare(System.nanoTime());
+        return isPrepared && data.send(parcel);
     }
 
     @Override
     public void flush() throws Exception {
+        isPrepared = false;
         FilterSet filters = interest == null ? null : interest.filters();
         if (filters != null) {
             session.reconcile(filters);
@@ -79,8 +109,13 @@ final class Dialer implements Link {
 
     @Override
     public String trouble() throws Exception {
-        if (control != null) {
-            control.session.checkHeartbeat();
+        Control current = control;
+        if (current != null) {
+            current.session.checkHeartbeat();
+            if (current.barrier.checkTimeout()) {
+                site.complain("timeout: the server's new subscriptions have not taken effect here within "
+                        + site.settings().text("timeout") + "; its messages go on, and responses to them may be lost");
+            }
         }
         return data.trouble();
     }
@@ -110,8 +145,9 @@ final class Dialer implements Link {
             data.close();
         } finally {
             session.end();
-            if (control != null) {
-                control.connection.close();
+            Control ended = control;
+            if (ended != null) {
+                ended.connection.close();
                 control = null;
             }
             stages.closed();

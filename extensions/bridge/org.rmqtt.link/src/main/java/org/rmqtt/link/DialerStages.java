@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.UserProperty;
@@ -14,6 +15,9 @@ import org.rmqtt.bridge.Site;
 final class DialerStages implements DialerStage {
 
     private final DialerStage[] stages;
+
+    /** The data connection may reach a newer node than the control connection, and must not offer it more than that one has. */
+    private Predicate<Feature> offered = feature -> true;
 
     private DialerStages(List<DialerStage> stages) {
         this.stages = stages.toArray(DialerStage[]::new);
@@ -26,7 +30,7 @@ final class DialerStages implements DialerStage {
 
     @Override
     public List<UserProperty> connectProperties() {
-        List<UserProperty> all = new ArrayList<>(List.of(Feature.ownProperty()));
+        List<UserProperty> all = new ArrayList<>(List.of(Feature.property(offered)));
         for (DialerStage stage : stages) {
             all.addAll(stage.connectProperties());
         }
@@ -35,6 +39,7 @@ final class DialerStages implements DialerStage {
 
     @Override
     public void opening(Server server) throws IOException, InterruptedException {
+        offered = server::has;
         for (DialerStage stage : stages) {
             stage.opening(server);
         }
@@ -56,6 +61,7 @@ final class DialerStages implements DialerStage {
 
     @Override
     public void closed() {
+        offered = feature -> true;
         for (DialerStage stage : stages) {
             stage.closed();
         }

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.UserProperty;
@@ -14,7 +15,7 @@ import org.rmqtt.api.mqtt.UserProperty;
  * accepting side in its greeting. A reader ignores unknown names.
  */
 public enum Feature {
-    /** The dialing side reads the filters that a message carries, and delays the message until they are in effect. */
+    /** The dialing side delays a message until the announcement that its stamp names is in effect. */
     INTEREST("interest"),
 
     /** The sides compare their retained messages. */
@@ -30,12 +31,19 @@ public enum Feature {
 
     /** The names of this version's features, with commas between them. */
     static String own() {
-        return Arrays.stream(values()).map(feature -> feature.wireName).collect(Collectors.joining(","));
+        return names(feature -> true);
     }
 
-    /** The same as a User Property of CONNECT. */
-    static UserProperty ownProperty() {
-        return new UserProperty(PROPERTY, own());
+    private static String names(Predicate<Feature> which) {
+        return Arrays.stream(values())
+                .filter(which)
+                .map(feature -> feature.wireName)
+                .collect(Collectors.joining(","));
+    }
+
+    /** Some of them as a User Property of CONNECT. */
+    static UserProperty property(Predicate<Feature> which) {
+        return new UserProperty(PROPERTY, names(which));
     }
 
     static Set<Feature> parse(String names) {

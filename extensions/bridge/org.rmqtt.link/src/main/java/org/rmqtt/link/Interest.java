@@ -12,6 +12,7 @@ import org.rmqtt.api.mqtt.Topics;
 /** What this side wants from one link. Confined to the thread that updates the {@link LocalFilters}, except for {@link #filters}. */
 final class Interest {
 
+    private final String owner;
     private final List<String> topics;
     private final Runnable onChange;
 
@@ -22,7 +23,13 @@ final class Interest {
     private boolean hasChanged;
     private volatile @Nullable FilterSet filters;
 
-    Interest(List<String> topics, Runnable onChange) {
+    /** The log index that the filters reflect, and the one that has been asked for. */
+    private long index;
+
+    private long demanded = NewFilters.NONE;
+
+    Interest(String owner, List<String> topics, Runnable onChange) {
+        this.owner = owner;
         this.topics = topics;
         this.onChange = onChange;
     }
@@ -46,6 +53,19 @@ final class Interest {
         return filters;
     }
 
+    String owner() {
+        return owner;
+    }
+
+    long index() {
+        return index;
+    }
+
+    /** Has the listener called as soon as the filters reflect a log index, also if they do not change. */
+    void demand(long wantedIndex) {
+        demanded = wantedIndex;
+    }
+
     void changed(String filter, boolean isAdded) {
         if (filters != null && overlaps(filter)) {
             count += isAdded ? 1 : -1;
@@ -64,7 +84,8 @@ final class Interest {
         return false;
     }
 
-    void update(Set<String> all, int maxFilters) {
+    void update(Set<String> all, int maxFilters, long appliedIndex) {
+        index = appliedIndex;
         if (overlapping == null && count <= maxFilters) {
             overlapping = all.stream().filter(this::overlaps).collect(Collectors.toCollection(HashSet::new));
             count = overlapping.size();
@@ -75,8 +96,12 @@ final class Interest {
             hasChanged = true;
         }
         if (hasChanged) {
-            hasChanged = false;
             filters = new FilterSet(overlapping == null ? topics : intersect(overlapping, topics));
+        }
+        boolean isDemanded = demanded != NewFilters.NONE && index >= demanded;
+        if (hasChanged || isDemanded) {
+            hasChanged = false;
+            demanded = isDemanded ? NewFilters.NONE : demanded;
             onChange.run();
         }
     }

@@ -11,6 +11,12 @@ final class LinkStages {
     /** Called on the connection's loop, before its CONNACK. */
     static List<LinkStage> of(LinkContext context, LinkPeer peer) {
         List<LinkStage> stages = new ArrayList<>();
+        // last, since a stamp is lost with a message that a later stage refuses
+        if (peer.isControl()) {
+            stages.add(new InterestRequests(context, peer.client().clientId()));
+        } else if (Feature.of(peer.connect().properties().userProperties()).contains(Feature.INTEREST)) {
+            stages.add(new InterestStamps(context.filters().cursor(Announcer.incoming(peer.grant(), peer.mapping()))));
+        }
         return stages;
     }
 }

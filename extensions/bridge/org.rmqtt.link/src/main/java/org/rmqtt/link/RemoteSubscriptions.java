@@ -24,6 +24,9 @@ final class RemoteSubscriptions {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int PACKET_CHARS = 8 << 10;
 
+    /** The server pauses the messages behind each request. With so many in flight, further changes wait, and then share a packet. */
+    private static final int MAX_IN_FLIGHT = 8;
+
     /** Sends a request. */
     interface Server {
 
@@ -46,6 +49,9 @@ final class RemoteSubscriptions {
     private final Map<String, Integer> refused = new HashMap<>();
     private @Nullable FilterSet wanted;
     private boolean hasResponse;
+
+    /** Whether all wanted filters have been sent or refused. */
+    private boolean isComplete;
 
     /** The smallest size of {@link #held} since the server's last count. */
     private int minHeld;
@@ -73,12 +79,17 @@ final class RemoteSubscriptions {
         return warning;
     }
 
-    /** Sends the requests that are due. It is cheap if nothing has changed. */
+    /** Whether requests have to wait for a response. */
+    synchronized boolean isBusy() {
+        return inFlight.size() >= MAX_IN_FLIGHT;
+    }
+
+    /** Sends the requests that are due, and returns whether no filter is left to be sent. It is cheap if nothing has changed. */
     @SuppressWarnings("ReferenceEquality")
-    synchronized void reconcile(FilterSet interest, long nowNanos) {
+    synchronized boolean reconcile(FilterSet interest, long nowNanos) {
         boolean retries = !refused.isEmpty() && nowNanos - retryNanos >= 0;
-        if (interest == wanted && !hasResponse && !retries) {
-            return;
+        if (isBusy() || (interest == wanted && !hasResponse && !retries)) {
+            return interest == wanted && isComplete;
         }
         wanted = interest;
         hasResponse = false;
@@ -95,8 +106,9 @@ final class RemoteSubscriptions {
         inFlight.values().forEach(all::addAll);
         possible = new FilterSet(all);
 
-        subscribeMissing(interest, retries);
+        isComplete = subscribeMissing(interest, retries);
         unsubscribeObsolete(interest);
+        return isComplete;
     }
 
     private static String describe(String filter, int code) {
@@ -104,13 +116,13 @@ final class RemoteSubscriptions {
         return "cannot subscribe to " + filter + " on the server: " + (reason == null ? "code " + code : reason.text());
     }
 
-    private void subscribeMissing(FilterSet interest, boolean retries) {
+    private boolean subscribeMissing(FilterSet interest, boolean retries) {
         List<String> missing = interest.filters().stream()
                 .filter(filter -> !requested.contains(filter) && (retries || !refused.containsKey(filter)))
                 .sorted(Comparator.comparing(held::contains))
                 .toList();
         FilterSet present = missing.isEmpty() ? FilterSet.EMPTY : new FilterSet(held);
-        send(missing, (packetId, filters) -> {
+        return send(missing, (packetId, filters) -> {
             requested.addAll(filters);
             Set<String> covered = new HashSet<>(filters);
             covered.removeIf(filter -> held.contains(filter) || !present.covers(filter));
@@ -133,7 +145,8 @@ final class RemoteSubscriptions {
         });
     }
 
-    private void send(List<String> filters, BiConsumer<Integer, List<String>> request) {
+    /** Returns whether the packet identifiers sufficed. */
+    private boolean send(List<String> filters, BiConsumer<Integer, List<String>> request) {
         int next = 0;
         for (int i = 0; i < SessionHandler.PACKET_IDS && next < filters.size(); i++) {
             int packetId = SessionHandler.FIRST_PACKET_ID + i;
@@ -147,6 +160,7 @@ final class RemoteSubscriptions {
                 request.accept(packetId, packet);
             }
         }
+        return next == filters.size();
     }
 
     synchronized void subscribed(int packetId, List<Integer> codes) {

@@ -29,7 +29,7 @@ class SubscriptionChurnTest implements RemoteSubscriptions.Server {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final LocalFilters filters = new LocalFilters();
-    private final Interest interest = filters.watch(IN, () -> {});
+    private final Interest interest = filters.watch("link", IN, () -> {});
     private final List<String> local = new ArrayList<>();
     private final Set<String> remote = new HashSet<>();
     private final Set<String> forbidden = new HashSet<>();
