@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -139,6 +140,11 @@ public final class Arrival {
                         headers.getOrDefault("from_clientid", origin.clientId()),
                         headers.get("from_username"),
                         headers.get("from_ipaddress"));
+        if (!headers.isEmpty() && LinkIds.hasCrossed(from)) {
+            // a header does not make it a link's message, which could not cross, and would be deleted as a retained
+            // copy
+            from = origin;
+        }
         // a retained message is a state, which holds until the next one
         boolean getsExpiry = !its.hasExpiry() && expirySeconds > 0 && !retain;
         return new Message(

@@ -42,6 +42,10 @@ public final class BridgeOrigin {
         markers = List.of();
     }
 
+    static boolean isRunning() {
+        return !markers.isEmpty();
+    }
+
     static boolean marks(Origin origin) {
         List<String> now = markers;
         return !now.isEmpty()

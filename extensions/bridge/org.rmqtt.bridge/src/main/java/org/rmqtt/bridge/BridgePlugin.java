@@ -48,6 +48,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
 
     private static final Set<BridgePlugin> ALL = ConcurrentHashMap.newKeySet();
 
+    /** The running plug-ins whose bridges do not mark loops. */
+    private static final Set<BridgePlugin> UNMARKED = ConcurrentHashMap.newKeySet();
+
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(4);
     private static final List<String> TIMEOUT_KEYS = List.of("timeout", "connect_timeout", "connection_timeout");
 
@@ -78,6 +81,10 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     /** How its bridges work. */
     protected BridgeOptions options() {
         return BridgeOptions.DEFAULT;
+    }
+
+    static boolean hasUnmarkedPath() {
+        return !UNMARKED.isEmpty();
     }
 
     /** What goes out by a bridge. */
@@ -126,6 +133,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
 
         if (ALL.add(this)) {
             context.addBundleListener(ending);
+            if (!options().marksLoops()) {
+                UNMARKED.add(this);
+            }
             starting(context);
         }
         Map<String, Table> enabled = new LinkedHashMap<>();
@@ -199,6 +209,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         Thread busy;
         synchronized (this) {
             ALL.remove(this);
+            UNMARKED.remove(this);
             busy = replacer;
         }
         context.removeBundleListener(ending);

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
@@ -169,7 +170,8 @@ public final class Inlet {
                 new Origin(
                         Origin.Kind.SYSTEM,
                         site.runtime().nodeId(),
-                        from.clientId(),
+                        // it is a new message, which has not crossed a link
+                        LinkIds.hasCrossed(from) ? site.name() : from.clientId(),
                         from.username(),
                         from.remoteAddress()),
                 source.createdMillis());

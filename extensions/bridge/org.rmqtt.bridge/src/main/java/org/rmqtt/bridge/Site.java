@@ -286,6 +286,16 @@ public final class Site {
                 : Optional.empty();
     }
 
+    /** Whether this broker also exchanges messages without adding to their {@link Trail}, as a link between sites does. */
+    public boolean hasUnmarkedPath() {
+        return BridgePlugin.hasUnmarkedPath();
+    }
+
+    /** Whether {@code rmqtt-bridge-origin} keeps the messages of other bridges away from this one. */
+    public boolean skipsBridged() {
+        return BridgeOrigin.isRunning() && !forwardsBridged();
+    }
+
     /** How many messages have not been passed on because they had been here before. */
     public long looped() {
         return meters.counters().get("looped");

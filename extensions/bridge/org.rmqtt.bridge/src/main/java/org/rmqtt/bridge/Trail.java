@@ -23,6 +23,9 @@ public final class Trail {
     /** The name of the user property or header. */
     public static final String NAME = "rmqtt-via";
 
+    /** The Reason String with which a broker refuses a message that {@linkplain #isEcho has come back}. */
+    public static final String ECHO = "it has been here before";
+
     private static final int MOST_HOPS = 16;
     private static final int HOP_CHARS = 31;
     /** Names a broker without a cluster. After a restart, what goes round does so once more. */

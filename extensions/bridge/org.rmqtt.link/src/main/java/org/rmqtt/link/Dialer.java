@@ -23,6 +23,7 @@ final class Dialer implements Link {
     private final DialerStage stages;
     private final DataSession session;
     private final Link data;
+    private final LoopAlarm loops;
     private volatile @Nullable Control control;
     private @Nullable Interest interest;
     private @Nullable SubscribeAhead ahead;
@@ -33,6 +34,7 @@ final class Dialer implements Link {
     Dialer(LinkContext context, Site site) {
         this.context = context;
         this.site = site;
+        this.loops = new LoopAlarm(site::looped);
         this.out = BridgeSettings.topics(site.settings(), false);
         this.stages = DialerStages.of(context, site);
         this.session = new DataSession(context, site, stages);
@@ -122,7 +124,7 @@ final class Dialer implements Link {
 
     @Override
     public String warning() {
-        return session.warning();
+        return session.warning().isEmpty() ? loops.warning() : session.warning();
     }
 
     @Override

@@ -2,6 +2,9 @@ package org.rmqtt.bridge.mqtt;
 
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Trail;
@@ -9,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the loop of two brokers that fetch from each other with MQTT 3, which cannot carry a message's {@link Trail}. Repeated messages
- * alone prove no loop, so none is dropped for that: the link reconnects with MQTT 5, and the trail decides. Thread-safe.
+ * Stops the loop of a bridge with MQTT 3, which cannot carry a message's {@link Trail}: two brokers fetch from each other, or a link between
+ * sites returns the messages. Repeated messages alone prove no loop, so none is dropped for that: the link reconnects with MQTT 5, and the trail decides. Thread-safe.
  */
 final class LoopGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LoopGuard.class);
@@ -31,32 +34,59 @@ final class LoopGuard {
 
     private final Site site;
     private final BooleanSupplier isFetchedFrom;
+    private final boolean sends;
     private final boolean isClean;
     private final RepeatDetector repeats = new RepeatDetector();
+    private final RepeatDetector sentRepeats = new RepeatDetector();
     private volatile State state;
     private volatile long loopedBefore;
     private volatile int refusals;
 
-    /** A link that sends is guarded by {@link Sending}. */
+    /** {@link Sending} guards a bridge that sends, unless a link between sites closes the loop. */
     LoopGuard(Site site, boolean sends, BooleanSupplier isFetchedFrom) {
         this.site = site;
+        this.sends = sends;
         this.isFetchedFrom = isFetchedFrom;
         isClean = Packets.isClean(site.settings(), false);
-        state = sends || site.settings().text("mqtt_ver").equals("v5") ? State.OFF : State.WATCHING;
+        state = site.settings().text("mqtt_ver").equals("v5") ? State.OFF : State.WATCHING;
     }
 
     /** On the loop of the connection. */
     void received(String topic, byte[] payload, Inlet inlet) {
-        if (state != State.WATCHING) {
+        if (state != State.WATCHING || (sends && !site.hasUnmarkedPath())) {
             return;
         }
         int count = repeats.count(topic, payload, System.nanoTime());
         // a clean session misses messages while it reconnects, so that takes better evidence
-        if (isFetchedFrom.getAsBoolean() ? count >= FEW_REPEATS : count >= MANY_REPEATS && !isClean) {
-            loopedBefore = site.looped();
-            state = State.UPGRADED;
-            inlet.fail(new IOException("messages repeat, which may be a loop; reconnecting with MQTT 5 to find out"));
+        if (!sends && isFetchedFrom.getAsBoolean()
+                ? count >= FEW_REPEATS
+                : count >= MANY_REPEATS && (!isClean || site.hasUnmarkedPath())) {
+            upgrade(inlet);
         }
+    }
+
+    /**
+     * A message is sent for the first time. On the bridge's thread.
+     *
+     * @param host the server's address with a colon. A third broker may have the address of a link's other side, so that alone proves no loop.
+     */
+    void sent(Message message, String host) {
+        Origin from = message.origin();
+        if (state != State.WATCHING || !LinkIds.hasCrossed(from)) {
+            return;
+        }
+        boolean goesBack = from.remoteAddress() != null && from.remoteAddress().startsWith(host);
+        // the prefix of a grant lengthens the topic in each round
+        String topic = goesBack ? message.topic().substring(message.topic().lastIndexOf('/') + 1) : message.topic();
+        if (sentRepeats.count(topic, message.payload(), System.nanoTime()) >= (goesBack ? FEW_REPEATS : MANY_REPEATS)) {
+            upgrade(site.inlet());
+        }
+    }
+
+    private void upgrade(Inlet inlet) {
+        loopedBefore = site.looped();
+        state = State.UPGRADED;
+        inlet.fail(new IOException("messages repeat, which may be a loop; reconnecting with MQTT 5 to find out"));
     }
 
     boolean isUpgraded() {
@@ -77,7 +107,7 @@ final class LoopGuard {
 
     String warning() {
         return isUpgraded() && site.looped() > loopedBefore
-                ? "has stopped a loop: the server subscribes to the same topics on this broker; use one two-way bridge or separate topics"
+                ? "has stopped a loop: the server gets the same topics from this broker, by a bridge or a link; use one two-way bridge or separate topics"
                 : "";
     }
 }

@@ -46,7 +46,7 @@ public final class MqttEgress extends BridgePlugin implements PublishInterceptor
     @Override
     public Interception onPublish(ClientInfo client, Message message) {
         return Trail.isEcho(message) && !client.connection().isInner()
-                ? Interception.refuse(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Sending.ECHO)
+                ? Interception.refuse(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Trail.ECHO)
                 : Interception.PROCEED;
     }
 }

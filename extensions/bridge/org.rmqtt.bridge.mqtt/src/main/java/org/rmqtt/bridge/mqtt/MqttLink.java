@@ -105,8 +105,8 @@ final class MqttLink implements Link {
         transport = new Transport(ServerUrl.of(settings));
         notifications = new Notifications(site, clientId);
         retained = new TwoWayRetained(site, clientId);
-        sending = new Sending(site, isV5, retained, clock, handler);
-        loops = new LoopGuard(site, sending.hasRules(), isFetchedFrom);
+        sending = new Sending(site, isV5, retained, isFetchedFrom, clock, handler);
+        loops = sending.loops();
         receiving = new Receiving(site, clientId, isV5, retained, loops, handler);
         isPrivate = !isV5 && settings.has("topics") && settings.flag("try_private");
     }

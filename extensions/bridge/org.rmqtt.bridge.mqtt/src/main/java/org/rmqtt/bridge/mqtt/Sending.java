@@ -16,7 +16,9 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
@@ -25,6 +27,7 @@ import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.Trail;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,9 +36,6 @@ import org.slf4j.LoggerFactory;
  * sends and the loop of the link brings answers; neither waits for anything while it has the lock.
  */
 final class Sending {
-    /** What a broker of ours says to a message that has come back. */
-    static final String ECHO = "it has been here before";
-
     private static final Logger LOG = LoggerFactory.getLogger(Sending.class);
     /** QoS 2 has the first identifiers, so that it is known which ones an earlier process may have left open. */
     private static final int EXACT_IDS = 256;
@@ -61,7 +61,7 @@ final class Sending {
     private final boolean isV5;
     private final LongSupplier clock;
     private final List<OutRule> rules;
-    private final PublishWriter writer;
+    private final LoopGuard loops;
     private final TwoWayRetained retained;
 
     /** Null unless it is a link between sites. */
@@ -85,6 +85,7 @@ final class Sending {
     private Channel channel;
     private String host;
     private String server;
+    private PublishWriter writer;
     private Output output;
     private ResponseTimer timer;
     private SendRate rate;
@@ -108,14 +109,24 @@ final class Sending {
     /** Null unless it is a link between sites. */
     private ByteWindow byteWindow;
 
-    Sending(Site site, boolean isV5, TwoWayRetained retained, LongSupplier clock, SessionHandler handler) {
+    Sending(
+            Site site,
+            boolean isV5,
+            TwoWayRetained retained,
+            BooleanSupplier isFetchedFrom,
+            LongSupplier clock,
+            SessionHandler handler) {
         this.handler = handler;
         this.clock = clock;
         this.retained = retained;
         this.site = site;
         this.isV5 = isV5;
         rules = OutRule.of(site.settings(), site.isEgress());
-        writer = new PublishWriter(isV5, site.options().marksLoops());
+        loops = new LoopGuard(site, hasRules(), isFetchedFrom);
+    }
+
+    LoopGuard loops() {
+        return loops;
     }
 
     boolean hasRules() {
@@ -125,6 +136,7 @@ final class Sending {
     synchronized void connected(Channel newChannel, MqttConnAckVariableHeader ack, ResponseTimer newTimer) {
         channel = newChannel;
         timer = newTimer;
+        writer = new PublishWriter(isV5 || loops.isUpgraded(), site.options().marksLoops());
         output = new Output(channel, timer);
         long now = clock.getAsLong();
         rate = new SendRate(site.settings().number("max_publishes_per_second"), now);
@@ -232,7 +244,7 @@ final class Sending {
         }
         String topic = rule.topic().apply(parcel);
         if (flight == null && goesBack(message, topic)) {
-            if (!hasExplained) {
+            if (!hasExplained && handler == null) {
                 hasExplained = true;
                 LOG.info(
                         "Bridge {} does not forward messages back to the server they came from; set forward_bridged = true to forward them",
@@ -241,7 +253,9 @@ final class Sending {
             parcel.looped();
             return true;
         }
-        if (flight == null && message.retain() && retained.isRepeat(parcel)) {
+        if (flight == null
+                && ((message.retain() && retained.isRepeat(parcel))
+                        || (LinkIds.hasCrossed(message.origin()) && site.skipsBridged()))) {
             parcel.looped();
             return true;
         }
@@ -280,6 +294,9 @@ final class Sending {
             if (earlier != null) {
                 earlier.isSuperseded = true;
             }
+        }
+        if (parcel.note() == null) {
+            loops.sent(message, host);
         }
         rate.sent(now);
         if (flight == null) {
@@ -334,7 +351,7 @@ final class Sending {
                         || from.remoteAddress() != null
                                 && from.remoteAddress().startsWith(host)
                                 && from.clientId().contains(":egress:");
-        return goesBack && !site.settings().flag("forward_bridged");
+        return goesBack && (handler != null || !site.settings().flag("forward_bridged"));
     }
 
     /** Rejects the message if waiting would not help, because earlier rejected messages hold all identifiers. */
@@ -495,7 +512,7 @@ final class Sending {
     }
 
     private void refused(Flight flight, int code, String why) throws IOException {
-        if (why.contains(ECHO)) {
+        if (why.contains(Trail.ECHO)) {
             land(flight).looped();
         } else if (NEVER.contains(code)) {
             land(flight).refused("server error: " + why);
