@@ -26,7 +26,7 @@ public final class ClientTls {
      * @throws IllegalArgumentException if that cannot be used; the message says why
      */
     public static SSLContext context(Path authorities, KeyMaterial own) {
-        return context(authorities, false, own);
+        return trusting(read(authorities), false, own);
     }
 
     /** Makes a context that trusts what a trust manager does, and shows no certificate. */
@@ -42,7 +42,11 @@ public final class ClientTls {
 
     /** The same, but the certificates of the JDK are trusted, too, and the name of the server is always checked. */
     public static SSLContext contextWithPublicRoots(Path authorities, KeyMaterial own) {
-        return context(authorities, true, own);
+        return trusting(read(authorities), true, own);
+    }
+
+    private static List<X509Certificate> read(Path authorities) {
+        return authorities == null ? List.of() : KeyMaterial.authorities(authorities);
     }
 
     private static List<X509Certificate> publicRoots() throws GeneralSecurityException {
@@ -51,12 +55,19 @@ public final class ClientTls {
         return List.of(((X509TrustManager) usual.getTrustManagers()[0]).getAcceptedIssuers());
     }
 
-    private static SSLContext context(Path authorities, boolean withPublic, KeyMaterial own) {
+    /**
+     * Makes a context from certificates.
+     *
+     * @param authorities the trusted certificates; empty for those of the JDK
+     * @param withPublic whether those of the JDK are trusted too; the name of the server is then always checked
+     * @param own what is shown to the server, or null
+     */
+    public static SSLContext trusting(List<X509Certificate> authorities, boolean withPublic, KeyMaterial own) {
         try {
             KeyStore trusted = null;
-            if (authorities != null) {
+            if (!authorities.isEmpty()) {
                 trusted = emptyStore();
-                List<X509Certificate> all = new ArrayList<>(KeyMaterial.authorities(authorities));
+                List<X509Certificate> all = new ArrayList<>(authorities);
                 all.addAll(withPublic ? publicRoots() : List.of());
                 for (X509Certificate each : all) {
                     trusted.setCertificateEntry("authority " + trusted.size(), each);

@@ -80,6 +80,12 @@ record KeyFile(Path path, List<Block> blocks) {
         return new KeyFile(path, blocks(path, new String(content, charset(content))));
     }
 
+    /** Takes PEM text that is not in a file of its own; {@code source} stands for it in messages. */
+    static KeyFile of(String source, String pem) {
+        Path label = Path.of(source);
+        return new KeyFile(label, blocks(label, pem));
+    }
+
     private static String reason(IOException failure) {
         if (failure instanceof NoSuchFileException) {
             return "no such file";

@@ -58,6 +58,15 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
         return KeyFile.read(file).certificates("");
     }
 
+    /**
+     * The same for a PEM text.
+     *
+     * @throws IllegalArgumentException if it has no certificate, or a damaged one; the message begins with {@code source}
+     */
+    public static List<X509Certificate> authorities(String source, String pem) {
+        return KeyFile.of(source, pem).certificates("");
+    }
+
     /** The certificate revocation lists that a PEM file has beside its certificates. */
     public static List<X509CRL> revocationLists(Path file) {
         return KeyFile.read(file).revocationLists();

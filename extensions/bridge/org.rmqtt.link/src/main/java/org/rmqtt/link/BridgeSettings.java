@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.bridge.mqtt.MqttKeys;
 import org.rmqtt.bridge.mqtt.TopicLine;
@@ -19,6 +20,7 @@ final class BridgeSettings {
             "password",
             "paused",
             "root_cert",
+            "root_cert_pem",
             "public_roots",
             "client_cert",
             "client_key",
@@ -33,7 +35,11 @@ final class BridgeSettings {
             "queue.max_age",
             "queue.when_full");
 
-    private static final Table BASE = KeySchema.of(MqttKeys.Egress.class)
+    /** The keys of a bridge, and those that only a link has. */
+    @MoreKeys(include = MqttKeys.Egress.class, prefix = "bridges.#.", keys = @MoreKeys.Key(name = "root_cert_pem"))
+    interface Keys {}
+
+    private static final Table BASE = KeySchema.of(Keys.class)
             .read(Map.of("bridges.0.enable", false))
             .usable()
             .tables("bridges")

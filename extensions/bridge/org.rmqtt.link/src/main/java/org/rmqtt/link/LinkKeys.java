@@ -23,6 +23,7 @@ import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.tls.FileChecks;
+import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.bridge.settings.ServerUrl;
 
 /** The keys of {@code rmqtt-link}. */
@@ -64,6 +65,10 @@ public final class LinkKeys {
                 @MoreKeys.Key(name = "paused", type = boolean.class, absent = "false"),
                 @MoreKeys.Key(name = "linger", absent = "30s", takes = @Takes(value = DURATION, from = "0", to = "1h")),
                 @MoreKeys.Key(name = "root_cert"),
+                @MoreKeys.Key(
+                        name = "root_cert_pem",
+                        description = "The authorities that sign the server's certificate, as PEM text.",
+                        takes = @Takes(check = Authorities.class, expected = "certificates in PEM format")),
                 @MoreKeys.Key(name = "public_roots", type = boolean.class, absent = "true"),
                 @MoreKeys.Key(name = "client_cert"),
                 @MoreKeys.Key(name = "client_key"),
@@ -185,6 +190,18 @@ public final class LinkKeys {
                                     || (url.scheme().matches("|tcp|tls|ssl|mqtts?")
                                             && url.path().length() <= 1))
                             .isPresent();
+        }
+    }
+
+    static final class Authorities implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            try {
+                return text.isEmpty()
+                        || !KeyMaterial.authorities("root_cert_pem", text).isEmpty();
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
         }
     }
 

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -82,10 +83,15 @@ record Transport(ServerUrl server) {
     /** A context that trusts public CAs always verifies the host name. */
     private static SSLContext context(Site site) {
         Table settings = site.settings();
-        if (settings.flag("public_roots")) {
-            return site.tls("root_cert");
+        List<X509Certificate> authorities = new ArrayList<>();
+        if (!settings.text("root_cert").isBlank()) {
+            authorities.addAll(KeyMaterial.authorities(site.file(settings.text("root_cert"))));
         }
-        if (!settings.has("root_cert")) {
+        // only a link has this key
+        if (settings.has("root_cert_pem")) {
+            authorities.addAll(KeyMaterial.authorities("root_cert_pem", settings.text("root_cert_pem")));
+        }
+        if (authorities.isEmpty() && !settings.flag("public_roots")) {
             throw new IllegalArgumentException("public_roots = false requires root_cert");
         }
         KeyMaterial own = settings.has("client_cert")
@@ -94,7 +100,7 @@ record Transport(ServerUrl server) {
                         site.file(settings.text(settings.has("client_key") ? "client_key" : "client_cert")),
                         settings.text("client_key_password"))
                 : null;
-        return ClientTls.context(site.file(settings.text("root_cert")), own);
+        return ClientTls.trusting(authorities, settings.flag("public_roots"), own);
     }
 
     private WebSocketClientProtocolConfig handshake(Site site) {
