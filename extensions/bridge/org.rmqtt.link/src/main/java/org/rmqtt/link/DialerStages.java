@@ -25,6 +25,7 @@ final class DialerStages implements DialerStage {
 
     static DialerStage of(LinkContext context, Site site) {
         List<DialerStage> stages = new ArrayList<>();
+        stages.add(new StatusGuard());
         return new DialerStages(stages);
     }
 

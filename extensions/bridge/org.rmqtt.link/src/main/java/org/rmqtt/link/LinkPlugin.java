@@ -60,6 +60,9 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     @SuppressWarnings("NullAway.Init")
     private volatile Parts parts;
 
+    @SuppressWarnings("NullAway.Init")
+    private volatile StatusTopics status;
+
     @Reference
     @SuppressWarnings("NullAway.Init")
     private AccessControl access;
@@ -73,6 +76,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
 
     @Override
     protected void starting(BundleContext bundle) {
+        status = new StatusTopics(runtime(), bundle);
         LocalFilters filters = new LocalFilters();
         LinkContext context =
                 new LinkContext(runtime(), filters, thread(LinkIds.PLUGIN), thread(LinkIds.PLUGIN + "-retained"));
@@ -111,12 +115,14 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
 
     @Override
     protected void configured(Table next) {
+        status.configure(next);
         settings = next;
         parts.grants.configure(LinkKeys.enabled(next, "grants"));
     }
 
     @Override
     protected void stopped() {
+        status.close();
         LinkContext context = parts.context;
         parts.routes.close();
         context.sweeper().shutdownNow();

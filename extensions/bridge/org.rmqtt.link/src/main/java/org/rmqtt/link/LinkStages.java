@@ -18,6 +18,7 @@ final class LinkStages {
         } else if (Feature.of(peer.connect().properties().userProperties()).contains(Feature.INTEREST)) {
             stages.add(new InterestStamps(context.filters().cursor(Announcer.incoming(peer.grant(), peer.mapping()))));
         }
+        stages.add(new StatusGuard());
         return stages;
     }
 }

@@ -188,7 +188,7 @@ public final class PluginStarter {
                     try {
                         first.forEach(this::startAtBoot);
                         wait.startDeployed(disabled);
-                        openGate(wait, afterRecovery, gate);
+                        openGate(wait, afterRecovery, gate, runtime);
                         banner.printWhenListening(this::onListening, settled);
                     } catch (InterruptedException | IllegalStateException | RejectedExecutionException e) {
                         LOG.debug("Broker stopped before its plug-ins were ready", e);
@@ -211,8 +211,12 @@ public final class PluginStarter {
     }
 
     /** Bridges and queues find their sessions only after the recovery, so they start after it. */
-    private void openGate(BootWait wait, List<String> afterRecovery, BootGate gate) throws InterruptedException {
+    private void openGate(BootWait wait, List<String> afterRecovery, BootGate gate, BrokerRuntime runtime)
+            throws InterruptedException {
         wait.awaitRecovery();
+        if (afterRecovery.stream().noneMatch(DefaultPlugins::providesLog)) {
+            StaleLinkStatus.clear(runtime);
+        }
         afterRecovery.forEach(this::startAtBoot);
         Set<String> cluster = wait.await(late, gate::listen);
         wait.awaitClusterConfig();
