@@ -24,6 +24,7 @@ const bodies = {
   set_cluster_plugin_config: { publish_interval: "1m" },
   test_bridge_settings: { plugin: "rmqtt-bridge-egress-mqtt", bridge: { server: new URL(url).host, connect_timeout: "500ms" } },
   preview_bridge: { plugin: "rmqtt-republish", bridge: { "entries.0.local.topic_filter": "a", "entries.0.remote.topic": "b" }, topic: "a" },
+  add_link: { name: "plant", in: ["sensors/#"], prefix: "plants/7/" },
   set_bridge: { enable: true },
   set_listener_config: { max_inflight: 20 },
   set_leader: { node_id: 1 },

@@ -8,6 +8,7 @@ import { backlogLink } from "/dashboard/pages/backlog.js";
 import { addBridge, editBridge } from "/dashboard/pages/bridge-form.js";
 import { kindOf } from "/dashboard/pages/bridge-kinds.js";
 import { skipButton } from "/dashboard/pages/dead-letters.js";
+import { addLink } from "/dashboard/pages/link-form.js";
 import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
@@ -61,6 +62,6 @@ function card(row) {
 
 export async function bridges() {
   const rows = await get("/bridges");
-  return [may("administer") && actions(button("Add a bridge", addBridge, "main")), rows.length ? rows.map(card) : note("No bridge is running.")];
+  return [may("administer") && actions(button("Add a bridge", addBridge, "main"), button("Add a link", addLink)), rows.length ? rows.map(card) : note("No bridge is running.")];
 }
 bridges.seconds = 2;

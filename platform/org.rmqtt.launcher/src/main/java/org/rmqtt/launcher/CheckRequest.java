@@ -26,6 +26,14 @@ import org.slf4j.LoggerFactory;
  */
 record CheckRequest(CommandLineOptions node, String reference, boolean production, boolean rollback)
         implements ToolRequest {
+    /** What reads a configuration outside the framework. */
+    static final List<String> CONFIG_BUNDLES = List.of(
+            "org.rmqtt.config-",
+            "org.rmqtt.api-",
+            "org.rmqtt.support-",
+            "org.rmqtt.lib.toml-",
+            "org.rmqtt.lib.crypto-");
+
     private static final String TOOL = "org.rmqtt.config.check.ConfigCheck";
     private static final String REFERENCE_TOOL = "org.rmqtt.config.check.PluginReference";
 
@@ -35,12 +43,7 @@ record CheckRequest(CommandLineOptions node, String reference, boolean productio
         NodeDirectories directories = NodeDirectories.of(node);
         String resources = String.join(",", BundleStore.resources());
         String pluginsDir = Objects.toString(directories.pluginsDir(), "");
-        BundleClasses classes = new BundleClasses(List.of(
-                "org.rmqtt.config-",
-                "org.rmqtt.api-",
-                "org.rmqtt.support-",
-                "org.rmqtt.lib.toml-",
-                "org.rmqtt.lib.crypto-"));
+        BundleClasses classes = new BundleClasses(CONFIG_BUNDLES);
         if (reference != null) {
             return classes.run(REFERENCE_TOOL, List.of(reference, resources, pluginsDir), out, err);
         }

@@ -82,6 +82,9 @@ record CommandLineOptions(
         if (parent != null && parent.name().equals("cert")) {
             return SetupRequest.of("cert " + name, result);
         }
+        if (parent != null && parent.name().equals("link")) {
+            return new LinkRequest(read(result, null), result);
+        }
         if (parent != null && parent.name().equals("cluster") && name.matches("backup|restore")) {
             Path file = result.matchedPositionalValue(0, null);
             return new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
@@ -114,6 +117,9 @@ record CommandLineOptions(
                 throw new ParameterException(
                         result.commandSpec().commandLine(),
                         "cert requires a subcommand: issue, list, renew, revoke or listen");
+            case "link" ->
+                throw new ParameterException(
+                        result.commandSpec().commandLine(), "link requires a subcommand: add, join or remove");
             case "store" ->
                 throw new ParameterException(
                         result.commandSpec().commandLine(),
@@ -198,6 +204,7 @@ record CommandLineOptions(
         spec.addSubcommand("cluster", cluster());
         spec.addSubcommand("import", ImportRequest.spec());
         spec.addSubcommand("init", SetupCommands.init());
+        spec.addSubcommand("link", LinkRequest.spec());
         spec.addSubcommand("new-plugin", NewPluginRequest.spec());
         spec.addSubcommand("passwd", SetupCommands.passwd());
         spec.addSubcommand("restore", RestoreRequest.spec());

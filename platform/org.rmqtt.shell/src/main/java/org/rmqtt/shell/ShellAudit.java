@@ -1,5 +1,6 @@
 package org.rmqtt.shell;
 
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -19,6 +20,9 @@ final class ShellAudit {
     private static final Pattern PLAIN = Pattern.compile(
             "(?:plugins|config (?:start|stop|unset|rollback)|kick|giveup|trace|ban|unban|log|start|stop|uninstall) [^;|(){}<>`&]*");
 
+    /** The verb and the name of {@code rmqttd link}. The words after them may have a secret. */
+    private static final Pattern LINK = Pattern.compile("linksetup '(\\w+)' '([\\w.-]{1,100})'(?: '[\\w-]++')*+");
+
     private static final int MAX_CHARS = 300;
 
     private ShellAudit() {}
@@ -32,6 +36,10 @@ final class ShellAudit {
                 .replaceAll("\\p{Cntrl}", " ")
                 .split(" ", 2);
         String about = words.length == 1 ? "" : PLAIN.matcher(command).matches() ? words[1] : "...";
+        Matcher link = LINK.matcher(command);
+        if (link.matches()) {
+            about = link.group(1) + " " + link.group(2);
+        }
         LOG.info("shell: {} {}", words[0], about);
         ServiceReference<AuditLog> reference = context.getServiceReference(AuditLog.class);
         AuditLog log = reference == null ? null : context.getService(reference);

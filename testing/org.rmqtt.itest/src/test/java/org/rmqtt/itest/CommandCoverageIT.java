@@ -86,6 +86,7 @@ class CommandCoverageIT {
     private void runWithoutANode() throws Exception {
         run("", "--version", 0, "rmqttd ");
         run("cluster", NODE + " status", 2, "options must follow the subcommand");
+        run("link", "", 2, "requires a subcommand");
         run("store", "", 2, "requires a subcommand");
         run("check", "--reference rmqtt-acl" + NODE, 0, "rules");
         run("new-plugin", "project --name limit --package org.example", 0, "Created the plug-in limit");
@@ -140,6 +141,13 @@ class CommandCoverageIT {
         run("shell", NODE + " --json --local plugins", 0, "\"rmqtt-cluster-raft\"");
         run("cluster status", NODE, 0, "tls_coalesce_packets");
         run("cluster finalize", NODE, 0, "is finalized");
+        run(
+                "link add",
+                "plant --in up/# --out down/# --prefix plant/ --server localhost --ca authority.pem --output plant.toml --replace"
+                        + NODE,
+                0,
+                "of the cluster configuration");
+        run("link remove", "plant" + NODE, 0, "Removed the link plant");
         run("cluster zones", NODE, 1, "zone");
         run("cluster backup", "state" + NODE, 0, "state");
         run("store backup", "backup" + NODE, 0, "backup");
@@ -153,6 +161,7 @@ class CommandCoverageIT {
         assertThat(run("check", "--rollback --production" + start, 1, "production checklist"))
                 .contains("the release 4673d78a does not have listener.tls.external.tls_coalesce_packets")
                 .doesNotContain("does not have node.zone");
+        run("link join", "plant.toml --replace" + NODE, 0, "Added the link plant");
         run("store export", "backup export.json", 0, "");
         run("store import", "new/sessions export.json", 0, "");
         run("store compact", "new/sessions", 0, "");

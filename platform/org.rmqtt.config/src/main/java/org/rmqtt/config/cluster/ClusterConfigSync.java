@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
 /** Brings the cluster's configuration to this node, and this node's changes to the cluster. It is idle on a single node. */
 @Component(
         immediate = true,
-        service = {ClusterConfig.class, AlarmSource.class})
-public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
+        service = {ClusterConfig.class, ClusterSettings.class, AlarmSource.class})
+public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterConfigSync.class);
     private static final long POLL_MILLIS = 100;
     private static final long COMPARE_MILLIS = 2000;
@@ -367,6 +367,20 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
         Map<String, String> values = new HashMap<>();
         properties.forEach((key, value) -> values.put(plugin + "/" + key, value == null ? null : Canonical.of(value)));
         return change(author, SETTINGS, values);
+    }
+
+    @Override
+    public CompletionStage<Long> update(String author, String plugin, Supplier<Map<String, Object>> changes) {
+        return submit(() -> {
+            if (isJoining()) {
+                throw new IllegalStateException(PendingRevocations.NOT_JOINED);
+            }
+            Map<String, String> paths = new HashMap<>();
+            changes.get()
+                    .forEach((key, value) ->
+                            paths.put(SETTINGS + "/" + plugin + "/" + key, value == null ? null : Canonical.of(value)));
+            return revisions.commit(author, paths);
+        });
     }
 
     @Override

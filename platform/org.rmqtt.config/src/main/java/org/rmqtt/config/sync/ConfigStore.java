@@ -1,6 +1,7 @@
 package org.rmqtt.config.sync;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -47,6 +48,13 @@ public final class ConfigStore {
 
     /** A validated change; {@code file} is null if no file accepts any of it. */
     private record Plan(@Nullable Path file, Map<Path, FileText> texts, Loaded loaded) {}
+
+    /** What of a change is written to its file. */
+    private enum WriteBack {
+        NOTHING,
+        ALL_BUT_SECRETS,
+        ALL
+    }
 
     /**
      * Reads all sources. The result may be {@linkplain Loaded#isUsable unusable}.
@@ -105,7 +113,7 @@ public final class ConfigStore {
 
     /** Throws an {@link IllegalArgumentException} if the changes are invalid, or if this node could not use them. */
     public void check(String pid, Map<String, ?> changes) {
-        requireUsable(pid, plan(pid, convert(pid, changes), true));
+        requireUsable(pid, plan(pid, convert(pid, changes), WriteBack.ALL_BUT_SECRETS));
     }
 
     /**
@@ -115,13 +123,38 @@ public final class ConfigStore {
      * @throws IllegalArgumentException for the other reasons of {@link #check}
      */
     public void change(String pid, Map<String, ?> requested) throws IOException {
-        change(pid, requested, next -> {});
+        change(pid, requested, WriteBack.ALL_BUT_SECRETS, next -> {});
+    }
+
+    /**
+     * As {@link #change}, for a plug-in's keys that an operator has handed over as a file. Their secrets are written to the plug-in's
+     * file too, unless every user can read it. A new file gets the mode and the owner of the main one.
+     *
+     * @return the files that have the changes
+     */
+    public String changeWithSecrets(String pid, Map<String, ?> requested) throws IOException {
+        check(pid, requested);
+        Path file = files.writable(place(pid, "").plugin()).filter(isWritable).orElse(null);
+        if (file != null && Files.notExists(file)) {
+            PrivateConfigFile.create(file, files.main());
+        }
+        boolean isPrivate = file != null && PrivateConfigFile.isPrivate(file);
+        change(pid, requested, isPrivate ? WriteBack.ALL : WriteBack.ALL_BUT_SECRETS, next -> {});
+        long overridden = requested.keySet().stream()
+                .filter(loaded.overridden(pid)::containsKey)
+                .count();
+        Path overrides = files.overridesFile().path();
+        if (file == null || overridden == requested.size()) {
+            return overrides.toString();
+        }
+        return overridden == 0 ? file.toString() : file + " and " + overrides;
     }
 
     /** {@code requirement} gets the resulting configuration before it is persisted, and throws to refuse it. */
-    private void change(String pid, Map<String, ?> requested, Consumer<Loaded> requirement) throws IOException {
+    private void change(String pid, Map<String, ?> requested, WriteBack mode, Consumer<Loaded> requirement)
+            throws IOException {
         Map<String, Object> changes = convert(pid, requested);
-        Plan plan = plan(pid, changes, true);
+        Plan plan = plan(pid, changes, mode);
         requirement.accept(plan.loaded);
         if (!pid.equals(Catalog.PLUGINS_PID)) {
             requireUsable(pid, plan);
@@ -132,7 +165,7 @@ public final class ConfigStore {
             replace(file, plan.texts);
         } catch (IOException e) {
             LOG.debug("Failed to write {}, which may be a mount point", file, e);
-            plan = plan(pid, changes, false);
+            plan = plan(pid, changes, WriteBack.NOTHING);
             requirement.accept(plan.loaded);
             file = null;
         }
@@ -188,7 +221,7 @@ public final class ConfigStore {
                 removals.put(key, null);
             }
         });
-        change(pid, removals, next -> {
+        change(pid, removals, WriteBack.ALL_BUT_SECRETS, next -> {
             if (next.values().keySet().stream()
                     .filter(each -> each.startsWith(Catalog.LISTENER_PID))
                     .anyMatch(each -> each.equals(pid) || !before.containsKey(each))) {
@@ -236,9 +269,9 @@ public final class ConfigStore {
         return converted;
     }
 
-    private Plan plan(String pid, Map<String, Object> changes, boolean triesFile) {
+    private Plan plan(String pid, Map<String, Object> changes, WriteBack mode) {
         Map<Path, FileText> edited = new TreeMap<>(texts);
-        Path file = triesFile ? writeBack(pid, changes, edited) : null;
+        Path file = mode == WriteBack.NOTHING ? null : writeBack(pid, changes, mode, edited);
         for (String property : changes.keySet()) {
             Paths.Place place = place(pid, property);
             if (place.plugin() == null
@@ -262,7 +295,8 @@ public final class ConfigStore {
     }
 
     /** Edits the text of the PID's file. Returns the file, or null if its text stays as it is. */
-    private @Nullable Path writeBack(String pid, Map<String, Object> changes, Map<Path, FileText> edited) {
+    private @Nullable Path writeBack(
+            String pid, Map<String, Object> changes, WriteBack mode, Map<Path, FileText> edited) {
         Path target = changes.keySet().stream()
                 .findFirst()
                 .flatMap(property -> files.writable(place(pid, property).plugin()))
@@ -284,7 +318,7 @@ public final class ConfigStore {
                 Object value = change.getValue();
                 if (value == null) {
                     file = file.without(place.path());
-                } else if (!KeyCatalog.isSecret(place.path(), value)
+                } else if ((mode == WriteBack.ALL || !KeyCatalog.isSecret(place.path(), value))
                         && !isShadowed(pid, change.getKey())
                         && !isInAddedTable(pid, change.getKey(), overridden)) {
                     file = place.plugin() == null

@@ -483,6 +483,17 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     }
 
     @Override
+    public String changeWithSecrets(String pid, Map<String, ?> changes) throws IOException {
+        StringBuilder place = new StringBuilder();
+        await(() -> {
+            place.append(store.changeWithSecrets(pid, changes));
+            reconcile(null);
+            return null;
+        });
+        return place.toString();
+    }
+
+    @Override
     public void check(String pid, Map<String, ?> changes) throws IOException {
         await(() -> {
             store.check(pid, changes);

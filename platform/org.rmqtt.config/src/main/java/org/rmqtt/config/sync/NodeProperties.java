@@ -15,6 +15,9 @@ public interface NodeProperties {
     /** Persists changes, then hands them to Config Admin, as {@link ConfigStore#change} does. Blocks. */
     void change(String pid, Map<String, ?> changes) throws IOException;
 
+    /** The same, as {@link ConfigStore#changeWithSecrets} does. */
+    String changeWithSecrets(String pid, Map<String, ?> changes) throws IOException;
+
     /** Checks changes, as {@link ConfigStore#check} does. Blocks. */
     void check(String pid, Map<String, ?> changes) throws IOException;
 

@@ -110,7 +110,8 @@ final class SettingsView {
     static String forLog(String path, Object value) {
         return KeyCatalog.isSecret(path, value)
                 ? MASK
-                : masked(value instanceof Object[] items ? Arrays.toString(items) : value);
+                : masked(value instanceof Object[] items ? Arrays.toString(items) : value)
+                        .replace("\n", "\\n");
     }
 
     private static String masked(Object value) {

@@ -130,6 +130,11 @@ final class TestNode implements NodeProperties {
     }
 
     @Override
+    public String changeWithSecrets(String pid, Map<String, ?> changes) {
+        throw new UnsupportedOperationException("the cluster configuration writes no secret to a file");
+    }
+
+    @Override
     public void requireStartable(String name) {}
 
     @Override

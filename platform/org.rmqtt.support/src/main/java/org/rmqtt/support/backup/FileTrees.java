@@ -109,7 +109,7 @@ public final class FileTrees {
     }
 
     /** If root runs the command, gives a new file to the node's user: the owner of {@code model} or of its nearest existing ancestor. */
-    static void handOver(Path file, Path model) throws IOException {
+    public static void handOver(Path file, Path model) throws IOException {
         PosixFileAttributeView view =
                 Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
         if (view == null || !"root".equals(System.getProperty("user.name"))) {

@@ -83,6 +83,7 @@ import org.rmqtt.http.api.endpoints.DeliveryEndpoints;
 import org.rmqtt.http.api.endpoints.DiagnosticArchive;
 import org.rmqtt.http.api.endpoints.Endpoints;
 import org.rmqtt.http.api.endpoints.FlappingEndpoints;
+import org.rmqtt.http.api.endpoints.LinkEndpoint;
 import org.rmqtt.http.api.endpoints.ListenerEndpoints;
 import org.rmqtt.http.api.endpoints.MqttEndpoints;
 import org.rmqtt.http.api.endpoints.PluginForms;
@@ -342,6 +343,7 @@ public final class HttpApi implements ConfigurationListener {
         forms.addTo(all);
         new ListenerEndpoints(queries, forms, configurations, config, executor).addTo(all);
         new BridgeConfigEndpoints(queries, cluster, plugins, executor).addTo(all);
+        new LinkEndpoint(context, executor).addTo(all);
         new ZoneEndpoint(runtime).addTo(all);
         new UpdateEndpoints(queries, runtime, config, executor).addTo(all);
         new SettingsEndpoint(queries, config, executor).addTo(all);

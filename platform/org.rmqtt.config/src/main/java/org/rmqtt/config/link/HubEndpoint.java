@@ -1,0 +1,146 @@
+package org.rmqtt.config.link;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.config.key.Catalog;
+
+/**
+ * How a site reaches this broker.
+ *
+ * @param server the URL that it dials
+ */
+record HubEndpoint(String server, HubCertificate.Trust trust) {
+    /** In the order of preference. */
+    private static final List<String> KINDS = List.of("tls", "wss", "tcp", "ws");
+
+    private static final Map<String, String> KIND_OF_SCHEME = Map.of("ssl", "tls", "mqtts", "tls", "mqtt", "tcp");
+    private static final Pattern ADDRESS = Pattern.compile(
+            "(?:(?<scheme>[a-zA-Z]+)://)?(?<host>\\[[^]]+]|[^\\s:/@\\[\\]]+)(?::(?<port>\\d{1,5}))?(?<path>/\\S*)?");
+
+    private record Listener(String name, Map<String, Object> keys) {
+        String text(String key) {
+            return keys.getOrDefault(key, "").toString();
+        }
+
+        String kind() {
+            return name.substring(0, name.indexOf('.'));
+        }
+
+        String host() {
+            return text("addr").replaceFirst(":\\d+$", "");
+        }
+
+        String port() {
+            return text("addr").replaceFirst(".*:", "");
+        }
+
+        boolean requiresCertificate() {
+            return text("cross_certificate").equals("true");
+        }
+    }
+
+    /**
+     * Completes an address from the listeners and their certificate.
+     *
+     * @param given a host, {@code host:port} or URL, or nothing
+     * @param ca the certificates to trust, or nothing
+     * @param warnings gets what may keep the site from connecting
+     */
+    static HubEndpoint of(LinkStore store, String given, String ca, List<String> warnings) {
+        Matcher address = ADDRESS.matcher(given.isEmpty() ? "any" : given);
+        if (!address.matches()) {
+            throw new IllegalArgumentException(
+                    "invalid server address: expected a host, host:port, or a URL such as tls://hub.example.com:8883");
+        }
+        String scheme = Optional.ofNullable(address.group("scheme")).orElse("").toLowerCase(Locale.ROOT);
+        String port = address.group("port");
+        Optional<Listener> listener = listener(store, KIND_OF_SCHEME.getOrDefault(scheme, scheme), port);
+        if (listener.isEmpty() && scheme.isEmpty()) {
+            throw new IllegalArgumentException("this broker has no tls, wss, tcp or ws listener; add one");
+        }
+        String kind = listener.map(Listener::kind).orElse(KIND_OF_SCHEME.getOrDefault(scheme, scheme));
+        boolean isSecure = kind.matches("tls|wss");
+        Optional<HubCertificate> certificate = listener.filter(any -> isSecure)
+                .flatMap(each -> HubCertificate.read(store, each.text("cert"), warnings));
+        String host = given.isEmpty() ? defaultHost(listener.orElseThrow(), certificate) : address.group("host");
+        String path = Optional.ofNullable(address.group("path"))
+                .orElse(
+                        kind.startsWith("ws")
+                                ? listener.map(each -> each.text("ws_path")).orElse("")
+                                : "");
+        String server = kind + "://" + host
+                + Optional.ofNullable(port)
+                        .or(() -> listener.map(Listener::port))
+                        .map(number -> ":" + number)
+                        .orElse("")
+                + path;
+
+        certificate
+                .filter(each -> !each.isValidFor(host))
+                .ifPresent(each -> warnings.add(host
+                        + " is not among the names of the certificate (" + String.join(", ", each.names())
+                        + "), so the site will refuse it. Use one of them, or add the name: rmqttd cert renew DIR server --host "
+                        + host));
+        if (given.isEmpty() && isLoopback(host)) {
+            warnings.add(
+                    "only a site on this machine can reach " + server + "; for any other, edit server in its file");
+        }
+        if (!isSecure) {
+            warnings.add(server + " has no TLS, so the secret and the messages cross the network unencrypted");
+        }
+        listener.filter(Listener::requiresCertificate)
+                .ifPresent(each -> warnings.add("the listener " + each.name
+                        + " requires a client certificate; add client_cert and client_key to the site's file"));
+        HubCertificate.Trust trust = ca.isEmpty()
+                ? certificate.map(each -> each.trust(warnings)).orElse(HubCertificate.Trust.PUBLIC)
+                : HubCertificate.Trust.only(ca);
+        return new HubEndpoint(server, trust);
+    }
+
+    /** The best listener for a site; {@code kind} may be empty. */
+    private static Optional<Listener> listener(LinkStore store, String kind, @Nullable String port) {
+        String prefix = Catalog.LISTENER_PID + "~";
+        return store.properties().entrySet().stream()
+                .filter(each -> each.getKey().startsWith(prefix))
+                .map(each -> new Listener(each.getKey().substring(prefix.length()), each.getValue()))
+                .filter(each ->
+                        KINDS.contains(each.kind()) && !each.text("enable").equals("false"))
+                .filter(each -> kind.isEmpty() || kind.equals(each.kind()))
+                .min(Comparator.comparing((Listener each) -> !each.port().equals(port))
+                        .thenComparing(each -> isLoopback(each.host()))
+                        .thenComparing(Listener::requiresCertificate)
+                        .thenComparing(each -> KINDS.indexOf(each.kind()))
+                        .thenComparing(Listener::name));
+    }
+
+    private static String defaultHost(Listener listener, Optional<HubCertificate> certificate) {
+        Optional<String> bound = Optional.of(listener.host()).filter(host -> !host.matches("|0\\.0\\.0\\.0|\\[::]"));
+        return certificate.stream()
+                .flatMap(each -> each.names().stream())
+                .filter(name -> !name.startsWith("*"))
+                .min(Comparator.comparing(name -> isLoopback(name) != isLoopback(listener.host())))
+                .map(name -> name.contains(":") ? "[" + name + "]" : name)
+                .or(() -> bound)
+                .orElseGet(HubEndpoint::machineName);
+    }
+
+    private static String machineName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost";
+        }
+    }
+
+    private static boolean isLoopback(String host) {
+        return host.matches("localhost|127(\\.\\d+){3}|\\[?[0:]*:1]?");
+    }
+}

@@ -1,0 +1,99 @@
+package org.rmqtt.config.link;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.api.config.ConfigFile;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.config.cluster.ClusterSettings;
+import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.sync.NodeProperties;
+
+/**
+ * The configuration of this node. In a Raft cluster, changes go through the log.
+ *
+ * @param main the path of {@code rmqtt.toml}
+ */
+record RunningNode(NodeProperties node, ClusterSettings cluster, @Nullable String main, String author)
+        implements LinkStore {
+    private static final long TIMEOUT_SECONDS = 60;
+
+    @Override
+    public Map<String, Map<String, Object>> properties() {
+        return node.properties();
+    }
+
+    @Override
+    public PluginCatalog catalog() {
+        return node.catalog();
+    }
+
+    @Override
+    public Path file(String name) {
+        return ConfigFile.beside(main, name);
+    }
+
+    private Map<String, Object> values() {
+        return properties().getOrDefault(LinkEditor.PID, Map.of());
+    }
+
+    @Override
+    public String change(UnaryOperator<Map<String, Object>> edit, List<String> warnings) throws IOException {
+        if (!cluster.requiresLog(ClusterConfig.SETTINGS, LinkIds.PLUGIN + "/")) {
+            String place = node.changeWithSecrets(LinkEditor.PID, edit.apply(values()));
+            if (listsCluster()) {
+                warnings.add("the cluster does not replicate this configuration now, so only this node was changed");
+            }
+            return place;
+        }
+        long version = await(cluster.update(author, LinkIds.PLUGIN, () -> edit.apply(values())));
+        try {
+            await(cluster.whenApplied(version));
+        } catch (IOException e) {
+            warnings.add("this node has not applied version " + version + " yet: " + e.getMessage());
+        }
+        return "version " + version + " of the cluster configuration";
+    }
+
+    private boolean listsCluster() {
+        return properties().getOrDefault(Catalog.PLUGINS_PID, Map.of()).get("default_startups")
+                        instanceof String[] names
+                && List.of(names).stream().anyMatch(name -> name.startsWith("rmqtt-cluster-"));
+    }
+
+    @Override
+    public void startPlugin() throws IOException {
+        Map<String, String> start = Map.of(LinkIds.PLUGIN, "true");
+        if (cluster.requiresLog(ClusterConfig.PLUGINS, LinkIds.PLUGIN)) {
+            await(cluster.change(author, ClusterConfig.PLUGINS, start).thenCompose(cluster::whenApplied));
+        } else {
+            await(cluster.changeHere(ClusterConfig.PLUGINS, start));
+        }
+    }
+
+    private static <T> T await(CompletionStage<T> stage) throws IOException {
+        try {
+            return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IllegalArgumentException refusal) {
+                throw refusal;
+            }
+            throw new IOException(
+                    e.getCause() == null ? e.getMessage() : e.getCause().getMessage(), e);
+        } catch (TimeoutException e) {
+            throw new IOException("the change has not completed within " + TIMEOUT_SECONDS + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the broker is shutting down", e);
+        }
+    }
+}

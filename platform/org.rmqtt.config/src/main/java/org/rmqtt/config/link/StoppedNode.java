@@ -1,0 +1,108 @@
+package org.rmqtt.config.link;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.ConfigFile;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.sync.ConfigFiles;
+import org.rmqtt.config.sync.ConfigStore;
+import org.rmqtt.config.sync.UsabilityCheck;
+import org.rmqtt.support.backup.FileTrees;
+
+/** The files of a node that does not run, changed as the node itself would change them. */
+final class StoppedNode implements LinkStore {
+    private static final String LISTED = "default_startups";
+    private static final String DISABLED = "disabled_default_startups";
+
+    private final PluginCatalog catalog;
+    private final Path main;
+    private final Path dataDir;
+    private final ConfigStore store;
+
+    StoppedNode(PluginCatalog catalog, Path main, Path dataDir) throws IOException {
+        this.catalog = catalog;
+        this.main = main;
+        this.dataDir = dataDir;
+        ConfigFiles files = new ConfigFiles(main, dataDir, System.getenv(), Map.of(), ignoredFile -> {});
+        try {
+            store = new ConfigStore(new UsabilityCheck(catalog, files, LinkIds.PLUGIN::equals), dataDir, any -> true);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Map<String, Map<String, Object>> properties() {
+        return store.loaded().properties();
+    }
+
+    @Override
+    public PluginCatalog catalog() {
+        return catalog;
+    }
+
+    @Override
+    public Path file(String name) {
+        return ConfigFile.beside(main.toString(), name);
+    }
+
+    @Override
+    public String change(UnaryOperator<Map<String, Object>> edit, List<String> warnings) throws IOException {
+        String place = store.changeWithSecrets(
+                LinkEditor.PID, edit.apply(properties().getOrDefault(LinkEditor.PID, Map.of())));
+        handOverOverrides();
+        if (started().stream().anyMatch(plugin -> plugin.startsWith("rmqtt-cluster-"))) {
+            warnings.add("no node runs on " + dataDir + ", so only this node of the cluster was changed. Copy the"
+                    + " changes to the other nodes. On a running node, this command changes all nodes");
+        }
+        return place;
+    }
+
+    private Set<String> started() {
+        return store.loaded().started(catalog);
+    }
+
+    @Override
+    public void startPlugin() throws IOException {
+        if (started().contains(LinkIds.PLUGIN)) {
+            return;
+        }
+        Map<String, Object> lists = new HashMap<>();
+        if (names(LISTED).noneMatch(LinkIds.PLUGIN::equals)) {
+            lists.put(
+                    LISTED,
+                    Stream.concat(names(LISTED), Stream.of(LinkIds.PLUGIN)).toList());
+        }
+        if (names(DISABLED).anyMatch(LinkIds.PLUGIN::equals)) {
+            lists.put(
+                    DISABLED,
+                    names(DISABLED).filter(name -> !name.equals(LinkIds.PLUGIN)).toList());
+        }
+        store.change(Catalog.PLUGINS_PID, lists);
+        handOverOverrides();
+    }
+
+    private Stream<String> names(String list) {
+        return properties().getOrDefault(Catalog.PLUGINS_PID, Map.of()).get(list) instanceof String[] names
+                ? Stream.of(names)
+                : Stream.empty();
+    }
+
+    /** The node must be able to read what root has written to its data directory. */
+    private void handOverOverrides() throws IOException {
+        for (String name : List.of("config", "config/overrides")) {
+            if (Files.exists(dataDir.resolve(name))) {
+                FileTrees.handOver(dataDir.resolve(name), dataDir);
+            }
+        }
+    }
+}

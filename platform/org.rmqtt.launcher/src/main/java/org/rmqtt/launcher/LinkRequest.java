@@ -1,0 +1,190 @@
+package org.rmqtt.launcher;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.rmqtt.launcher.CommandSpecs.flag;
+import static org.rmqtt.launcher.CommandSpecs.option;
+import static org.rmqtt.launcher.CommandSpecs.parameter;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.rmqtt.support.file.OwnerOnly;
+import org.rmqtt.support.link.LinkCommand;
+import org.rmqtt.support.toml.FileText;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code rmqttd link}. This process reads and writes the site's file, with the caller's permissions. */
+record LinkRequest(CommandLineOptions node, ParseResult arguments) implements ToolRequest {
+    private static final String STANDARD_STREAM = "-";
+    private static final int REFUSED = 2;
+
+    /** Encoded, it fits into a line of the shell. */
+    private static final int MAX_FILE_BYTES = 32 * 1024;
+
+    static CommandSpec spec() {
+        CommandSpec link = CommandSpec.create().name("link");
+        link.usageMessage().description("Links this broker or cluster to another one. It may be running or stopped.");
+        CommandLineOptions.addHelp(link);
+        CommandSpec add =
+                command(link, "add", "At the hub: grants a link with a new secret, and writes the file for the site.");
+        parameter(add, "NAME", "The name of the link. Each site needs its own.");
+        filters(add, "--in", "A topic filter that the site may send. Repeat it for more.");
+        filters(add, "--out", "A topic filter that the site may receive. Repeat it for more.");
+        option(add, "--prefix", "TOPIC", "Puts the site's topics below this one at the hub, such as plants/7/.");
+        option(
+                add,
+                "--server",
+                "ADDRESS",
+                "The host, host:port or URL that the site dials. Default: the TLS listener, by its certificate's name.");
+        option(add, "--ca", "FILE", "The CA that the site trusts. Default: the issuer of the listener's certificate.");
+        option(add, "--output", "FILE", "The site's file, or - for standard output. Default: NAME-link.toml.");
+        flag(add, "--replace", "Gives an existing grant a new secret. Topics that are not given stay.");
+        CommandSpec join = command(link, "join", "At the site: adds the link from the file that link add has written.");
+        parameter(join, "FILE", "That file, or - for standard input.");
+        flag(join, "--replace", "Replaces the address, the secret and the topics of an existing link.");
+        parameter(command(link, "remove", "Removes a link or a grant from this side."), "NAME", "Its name.");
+        return link;
+    }
+
+    private static CommandSpec command(CommandSpec link, String name, String description) {
+        CommandSpec spec = CommandSpec.create().name(name);
+        spec.usageMessage().description(description);
+        CommandLineOptions.addNode(spec);
+        link.addSubcommand(name, spec);
+        return spec;
+    }
+
+    private static void filters(CommandSpec spec, String name, String description) {
+        spec.addOption(OptionSpec.builder(name)
+                .type(String[].class)
+                .paramLabel("FILTER")
+                .description(description)
+                .build());
+    }
+
+    @Override
+    public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
+        String verb = arguments.commandSpec().name();
+        String name = arguments.matchedPositionalValue(0, "");
+        List<String> options = new ArrayList<>(List.of("name=" + name));
+        if (arguments.hasMatchedOption("--replace")) {
+            options.add("replace=true");
+        }
+        if (verb.equals("add")) {
+            return add(name, options, dataDir, out, err);
+        }
+        if (verb.equals("join")) {
+            options.add("text=" + read(name));
+        }
+        return report(new LinkTarget(node, dataDir).execute(new LinkCommand(verb, options)), out, err);
+    }
+
+    private int add(String name, List<String> options, Path dataDir, PrintStream out, PrintStream err)
+            throws IOException {
+        for (String key : List.of("in", "out")) {
+            List.of(arguments.matchedOptionValue("--" + key, new String[0]))
+                    .forEach(filter -> options.add(key + "=" + filter));
+        }
+        for (String key : List.of("prefix", "server")) {
+            options.add(key + "=" + arguments.matchedOptionValue("--" + key, ""));
+        }
+        if (arguments.hasMatchedOption("--ca")) {
+            String file = arguments.matchedOptionValue("--ca", Path.of("")).toString();
+            String text = read(file);
+            if (text.isBlank()) {
+                throw new IOException(file + " is empty");
+            }
+            options.add("ca=" + text);
+        }
+        LinkCommand command = new LinkCommand("add", options);
+        Path output =
+                arguments.matchedOptionValue("--output", Path.of(name.replaceAll("[^\\w.-]", "_") + "-link.toml"));
+        if (output.toString().equals(STANDARD_STREAM)) {
+            String answer = new LinkTarget(node, dataDir).execute(command);
+            out.writeBytes(siteFile(answer).getBytes(UTF_8));
+            out.flush();
+            return report(answer, err, err);
+        }
+        // the secret exists only in the answer, so the file is created before the grant
+        Path partial = createPartial(output);
+        try {
+            String answer = new LinkTarget(node, dataDir).execute(command);
+            int exitCode = report(answer, out, err);
+            if (exitCode == 0) {
+                save(siteFile(answer), partial, output);
+                out.println("Wrote " + output + ", which has the only copy of the secret. At the site, run:");
+                out.println("  rmqttd link join " + output.getFileName()
+                        + (node.configFile() == null ? "" : " -f SITE/rmqtt.toml"));
+            }
+            return exitCode;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private Path createPartial(Path output) throws IOException {
+        boolean mayOverwrite = arguments.hasMatchedOption("--replace") && !arguments.hasMatchedOption("--output");
+        if (Files.exists(output, LinkOption.NOFOLLOW_LINKS) && !(mayOverwrite && Files.isRegularFile(output))) {
+            throw new IOException(
+                    output + " exists, so nothing was changed; move it away, or name another file with" + " --output"
+                            + (arguments.hasMatchedOption("--output") ? "" : ". For a new secret, add --replace"));
+        }
+        Path directory = Objects.requireNonNull(output.toAbsolutePath().getParent());
+        if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            throw new IOException("the directory " + directory
+                    + " does not exist or is not writable; name another file with --output");
+        }
+        return Files.createTempFile(directory, ".rmqtt-link-", ".tmp", OwnerOnly.fileAttributes(output));
+    }
+
+    private static void save(String text, Path partial, Path output) throws IOException {
+        try {
+            Files.writeString(partial, text, UTF_8, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.move(partial, output, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new IOException(
+                    "failed to write " + output + "; repeat the command with --replace: " + Main.describe(e), e);
+        }
+    }
+
+    private static String read(String file) throws IOException {
+        if (Files.isDirectory(Path.of(file))) {
+            throw new IOException(file + " is a directory");
+        }
+        try (InputStream in = file.equals(STANDARD_STREAM) ? System.in : Files.newInputStream(Path.of(file))) {
+            byte[] content = in.readNBytes(MAX_FILE_BYTES + 1);
+            if (content.length > MAX_FILE_BYTES) {
+                throw new IOException(file + " exceeds the limit of " + MAX_FILE_BYTES + " bytes");
+            }
+            return FileText.of(content).text();
+        }
+    }
+
+    private static String siteFile(String answer) {
+        String[] parts = answer.split("\n\n", 2);
+        return parts.length < 2 || parts[1].isBlank() ? "" : parts[1].stripTrailing() + "\n";
+    }
+
+    private static int report(String answer, PrintStream out, PrintStream err) {
+        if (answer.startsWith(LinkCommand.ERROR)) {
+            err.println(
+                    "rmqttd: " + answer.substring(LinkCommand.ERROR.length()).strip());
+            return REFUSED;
+        }
+        answer.lines().takeWhile(line -> !line.isEmpty()).forEach(line -> {
+            boolean isWarning = line.startsWith(LinkCommand.WARNING);
+            (isWarning ? err : out).println(isWarning ? "rmqttd: " + line : line);
+        });
+        return 0;
+    }
+}
