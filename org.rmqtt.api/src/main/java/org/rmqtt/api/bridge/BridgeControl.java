@@ -90,6 +90,11 @@ public interface BridgeControl {
         return false;
     }
 
+    /** Why it never has dead letters or a message to skip, in words for operators; empty if it may. */
+    default String withoutDeadLetters() {
+        return "";
+    }
+
     /** How it is now. */
     View view();
 

@@ -1,6 +1,6 @@
 /** What operators see of bridges, and do to them. */
 @Export
-@Version("1.5.0")
+@Version("1.6.0")
 package org.rmqtt.api.bridge;
 
 import org.osgi.annotation.bundle.Export;

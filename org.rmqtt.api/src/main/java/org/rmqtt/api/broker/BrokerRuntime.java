@@ -15,6 +15,7 @@ import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.lease.WorkQueues;
+import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -54,7 +55,7 @@ public interface BrokerRuntime {
      */
     Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader);
 
-    /** As {@link #feed}, for a feed whose filters can change. Those of the settings are ignored. */
+    /** As {@link #feed}, for a feed whose filters can change. Those of the settings are ignored, except that they restrict the filters of a site link. */
     DynamicFeed dynamicFeed(FeedSettings settings, Consumer<Feed.Batch> reader);
 
     /** Reports all subscriptions, and then their changes, until the result is closed. */
@@ -71,6 +72,9 @@ public interface BrokerRuntime {
      * until it is too old.
      */
     void retireFeeds(String prefix);
+
+    /** The queues of site links. */
+    LinkQueues linkQueues();
 
     /** What a queue plug-in builds on. */
     WorkQueues workQueues();
@@ -104,7 +108,7 @@ public interface BrokerRuntime {
      * Closes a client's connection with Administrative action (0x98) and ends its session, on whatever node of the cluster.
      *
      * @return completes with whether there was such a session, once this node knows that it has ended; fails if the log of
-     *     commands does not take it now
+     *     commands does not take it now, and with an {@link UnsupportedOperationException} for the queue of a configured link
      */
     CompletionStage<Boolean> kick(String clientId);
 

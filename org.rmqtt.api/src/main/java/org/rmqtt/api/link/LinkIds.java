@@ -26,6 +26,13 @@ public final class LinkIds {
                 && (isSession(clientId) || FEED.matcher(clientId).lookingAt());
     }
 
+    /** Whether a mounted client id is that of a link's persistent session at the accepting side, and not of a control connection. */
+    public static boolean isDataSession(String clientId) {
+        return clientId.startsWith("$")
+                && isSession(clientId)
+                && clientId.indexOf('/', clientId.indexOf(PREFIX) + PREFIX.length()) < 0;
+    }
+
     /** Whether a message has arrived over a link. */
     public static boolean hasCrossed(Origin origin) {
         return origin.clientId() != null && isSession(origin.clientId());

@@ -36,6 +36,7 @@ import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.feed.Feeds;
+import org.rmqtt.core.feed.NodeLinkQueues;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.limits.throttle.ThrottleLog;
@@ -104,6 +105,7 @@ public final class Broker implements AutoCloseable {
     private final PersistentRetained keptRetained;
     private final JournalBinding keeper;
     private final Feeds feeds;
+    private final NodeLinkQueues linkQueues;
     private final BroadcastNode broadcast;
     private final Passage passage = new Passage();
     private final StateMeter stateMeter = new StateMeter(this);
@@ -140,6 +142,8 @@ public final class Broker implements AutoCloseable {
         services = new SessionServices(env, log, registry, hooks, events, retained, delayed, side, wills, throttled);
         ObligationRunner obligations = new ObligationRunner(env, nodeId, wills);
         obligations.start(log, this::willsOf);
+        obligations.exemptFromExpiry(
+                id -> NodeLinkQueues.outlivesExpiry(id, routing.current().client(id)));
         for (SessionLoop loop : loops) {
             LoopDelivery delivery = nodeDelivery.on(loop);
             delivery.setRetained(retained);
@@ -175,6 +179,7 @@ public final class Broker implements AutoCloseable {
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
         feeds = new Feeds(env, nodeId, loops, gate, routing, cluster, cluster);
+        linkQueues = new NodeLinkQueues(feeds, cluster, contexts.get(0));
         delayed.replicateTo(feeds.delayed());
         keptRetained = new PersistentRetained(retained);
         EndedSessions ended = new EndedSessions(contexts.get(0).clientEvents().drops()::droppedByRecovery);
@@ -213,6 +218,10 @@ public final class Broker implements AutoCloseable {
     /** The loop of a session that comes without a connection depends only on its client id. */
     private LoopContext homeOf(String clientId) {
         return contexts.get(Math.floorMod(clientId.hashCode(), contexts.size()));
+    }
+
+    NodeLinkQueues linkQueues() {
+        return linkQueues;
     }
 
     /** A session of another node may have left its will to this one. */

@@ -34,6 +34,7 @@ import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.lease.WorkQueues;
+import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -58,6 +59,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.feed.GuardedReader;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.retain.RetainedScan;
@@ -193,6 +195,11 @@ final class NodeRuntime implements BrokerRuntime {
     }
 
     @Override
+    public LinkQueues linkQueues() {
+        return broker.linkQueues();
+    }
+
+    @Override
     public WorkQueues workQueues() {
         return new NodeWorkQueues(broker);
     }
@@ -220,6 +227,17 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<Boolean> kick(String clientId) {
+        if (!SessionKind.of(clientId).isSiteLink()) {
+            return terminate(clientId);
+        }
+        return broker.linkQueues()
+                .refusalToDelete(clientId)
+                .thenCompose(refusal -> refusal.isPresent()
+                        ? CompletableFuture.failedFuture(new UnsupportedOperationException(refusal.get()))
+                        : terminate(clientId));
+    }
+
+    private CompletionStage<Boolean> terminate(String clientId) {
         Session session = broker.registry().get(clientId);
         return new Termination(
                         broker.env(),

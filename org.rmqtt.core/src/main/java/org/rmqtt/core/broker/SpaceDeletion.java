@@ -21,6 +21,7 @@ import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceOwner.Data;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.retain.RetainedReader;
 import org.rmqtt.core.retain.RetainedSlot;
@@ -92,7 +93,7 @@ final class SpaceDeletion {
     private void findSessions(boolean offlineOnly) {
         Predicate<Session> isWanted = session -> !session.isEnded()
                 && !(offlineOnly && session.isOnline())
-                && !session.kind().isInternal()
+                && session.kind() == SessionKind.Client.ORDINARY
                 && Owners.of(session.knownClient()).contains(owner);
         Queue<Session> found = new ConcurrentLinkedQueue<>();
         then(

@@ -2,14 +2,18 @@ package org.rmqtt.core.client;
 
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Property;
+import org.rmqtt.state.BrokerState;
 import org.rmqtt.wire.codec.WireMessages;
 
 /** What a CONNECT may ask for under the policy of its listener. Pure. */
 final class ConnectCheck {
+    private static final long MIN_LINK_EXPIRY_SECONDS = 86_400;
+
     private final Connect connect;
     private final ConnectionPolicy policy;
     private final int maxWillBytes;
@@ -97,6 +101,14 @@ final class ConnectCheck {
 
     /** The Session Expiry Interval that applies, in seconds. */
     long sessionExpirySeconds() {
+        if (LinkIds.isDataSession(connect.clientId())) {
+            // whatever the link asks for; it takes effect only if an earlier release gets the session
+            return Math.min(
+                    BrokerState.NEVER_EXPIRES,
+                    Math.max(
+                            MIN_LINK_EXPIRY_SECONDS,
+                            policy.expiry().maxSession().toSeconds()));
+        }
         if (connect.version() != MqttVersion.V5) {
             return connect.cleanStart() ? 0 : policy.expiry().session().toSeconds();
         }

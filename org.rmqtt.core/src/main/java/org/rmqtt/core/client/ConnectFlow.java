@@ -102,10 +102,11 @@ final class ConnectFlow {
     // ---- checks
 
     private void begin(Connect first) {
-        connect = first;
+        // only the removal of its grant ends the session of a link
+        connect = LinkIds.isDataSession(first.clientId()) ? resuming(first) : first;
         sessionClaim = new SessionClaim(this, client, contexts);
         check = new ConnectCheck(
-                first, connection.info().policy(), contexts.limits().maxWillBytes());
+                connect, connection.info().policy(), contexts.limits().maxWillBytes());
         String clientId = first.clientId().isEmpty()
                 ? client.context().env().randomUuid().toString().replace("-", "")
                 : first.clientId();
@@ -158,6 +159,19 @@ final class ConnectFlow {
         } else {
             withSlot(this::authenticate);
         }
+    }
+
+    private static Connect resuming(Connect asked) {
+        return new Connect(
+                asked.version(),
+                asked.clientId(),
+                false,
+                asked.keepAliveSeconds(),
+                asked.username(),
+                asked.password(),
+                asked.will(),
+                asked.properties(),
+                asked.bridge());
     }
 
     /** Counts the memory that the connection holds while it waits. */

@@ -6,6 +6,7 @@ import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.session.ConnectionHistory.Leaving;
 import org.rmqtt.core.session.LoopContext;
@@ -31,7 +32,9 @@ final class DisconnectFlow {
     /** The client has sent DISCONNECT, which takes effect after its earlier packets. */
     void onDisconnect(Disconnect packet) {
         long atConnect = client.sessionExpirySeconds();
-        long expiry = packet.properties().number(Property.SESSION_EXPIRY_INTERVAL, atConnect);
+        long expiry = client.session().kind() == SessionKind.Client.LINK_SESSION
+                ? atConnect
+                : packet.properties().number(Property.SESSION_EXPIRY_INTERVAL, atConnect);
         if (client.isV5() && atConnect == 0 && expiry != 0) {
             client.onViolation(
                     ReasonCode.PROTOCOL_ERROR,

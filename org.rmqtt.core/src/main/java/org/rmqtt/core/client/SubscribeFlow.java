@@ -22,6 +22,7 @@ import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.plugin.HookResults;
@@ -229,7 +230,7 @@ final class SubscribeFlow {
 
     private ReasonCode refusal(Pending pending, TopicFilter filter, SubscriptionOptions options) {
         if (TopicCheck.refusal(policy, filter) != null
-                || RewrittenFilters.isNote(filter.text())
+                || (RewrittenFilters.isNote(filter.text()) && !(session.kind() instanceof SessionKind.LinkFeed))
                 || mount(filter) == null) {
             return ReasonCode.TOPIC_FILTER_INVALID;
         }

@@ -33,6 +33,7 @@ import org.rmqtt.core.node.StateReader;
 import org.rmqtt.core.routing.RouteStream;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.session.LinkInterest;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
@@ -71,6 +72,9 @@ public final class Feeds {
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     /** Not null while the node leaves its cluster. */
     private volatile CompletableFuture<Void> leaving;
+
+    /** The names of the feeds that keep their filters, suspended, when they are retired. */
+    private volatile Set<String> suspended = Set.of();
 
     private boolean isLooking;
     private boolean isPoked;
@@ -275,6 +279,10 @@ public final class Feeds {
         return found;
     }
 
+    void suspendOnRetirement(Set<String> names) {
+        suspended = names;
+    }
+
     /** Something has changed that should not wait for the next look. */
     public void poke() {
         loop.execute(this::look);
@@ -361,7 +369,15 @@ public final class Feeds {
         if (open.containsKey(queue.name) || !seat.exists() || seat.isElsewhere()) {
             return true;
         }
+        boolean suspends = suspended.contains(queue.name);
+        if (suspends && seat.filters().stream().allMatch(LinkInterest::isSuspended)) {
+            return true;
+        }
         seat.takeAfter(queue.isCommon && isMember ? ABANDONED_LOOKS : 0);
+        if (suspends) {
+            seat.reconcile(LinkInterest.restrict(seat.filters(), List.of()), this::poke);
+            return false;
+        }
         return seat.retire();
     }
 }

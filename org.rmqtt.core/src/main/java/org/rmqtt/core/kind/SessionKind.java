@@ -16,9 +16,7 @@ public sealed interface SessionKind {
             if (!LinkIds.isLink(clientId)) {
                 return Client.ORDINARY;
             }
-            int name = clientId.indexOf("/" + LinkIds.PREFIX) + 1;
-            name = (clientId.startsWith(LinkIds.PREFIX) ? 0 : name) + LinkIds.PREFIX.length();
-            return clientId.indexOf('/', name) < 0 ? Client.LINK_SESSION : Client.LINK_CONTROL;
+            return LinkIds.isDataSession(clientId) ? Client.LINK_SESSION : Client.LINK_CONTROL;
         }
         long node = InnerIds.nodeOfFeed(clientId);
         if (node < 0) {
@@ -50,6 +48,14 @@ public sealed interface SessionKind {
     /** Whether it is an internal session that serves one node, and so is of no use elsewhere while that node is up. */
     default boolean isBoundToNode() {
         return this instanceof Feed feed ? feed.node() != 0 : isInternal();
+    }
+
+    /**
+     * Whether it is exempt from session expiry, as the queue of a configured link. A link's feed loses its subscriptions when the link is
+     * removed; the session of a removed grant is ended when it is empty.
+     */
+    default boolean outlivesExpiry(boolean hasSubscriptions) {
+        return this == Client.LINK_SESSION || (this instanceof LinkFeed && hasSubscriptions);
     }
 
     /** The session of a network client. */

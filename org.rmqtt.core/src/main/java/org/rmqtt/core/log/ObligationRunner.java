@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.state.BrokerState;
@@ -50,6 +51,8 @@ public final class ObligationRunner implements StateObserver {
 
     /** No will waits as if it were earlier than this, whatever the clock of this node says. */
     private volatile long stateMillis;
+
+    private volatile Predicate<String> outlivesExpiry = clientId -> false;
 
     private LogSwitch log;
     private Function<String, WillPublisher> publishers;
@@ -105,6 +108,11 @@ public final class ObligationRunner implements StateObserver {
         long now = env.currentTimeMillis();
         obligations.forEach(obligation -> obliged(obligation, Math.max(now, state.timeMillis()), known));
         end(0);
+    }
+
+    /** Sets which sessions stay when their expiry is due; it is asked on a loop. */
+    public void exemptFromExpiry(Predicate<String> clientIds) {
+        outlivesExpiry = clientIds;
     }
 
     /** Begins nothing until {@link #release}: who is to get a will may not be there yet. Any thread. */
@@ -185,7 +193,7 @@ public final class ObligationRunner implements StateObserver {
                             TimeUnit.MILLISECONDS);
         } else if (obligation.isWill()) {
             publishUnlessCancelled(obligation, publisher);
-        } else {
+        } else if (!outlivesExpiry.test(obligation.clientId())) {
             submit(
                     new Command.Expired(log.node(), obligation.clientId(), obligation.epoch(), env.currentTimeMillis()),
                     publisher.loop(),

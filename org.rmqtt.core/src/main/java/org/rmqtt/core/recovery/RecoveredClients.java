@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.session.DropCause;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
@@ -126,7 +127,9 @@ final class RecoveredClients {
         List<Supplier<Command.Import>> sessions = new ArrayList<>();
         for (Client client : List.copyOf(clients.values())) {
             String id = client.proto().getClientId();
-            boolean goesOn = !isHere.test(id) && client.proto().getExpirySeconds() > 0 && now < endOf(client.proto());
+            boolean goesOn = !isHere.test(id)
+                    && client.proto().getExpirySeconds() > 0
+                    && (now < endOf(client.proto()) || outlivesExpiry(client));
             Owed waits = null;
             for (Owed will : willsOf(client)) {
                 if (will.pending() && now < will.dueMillis() && (goesOn || isHere.test(id))) {
@@ -157,6 +160,13 @@ final class RecoveredClients {
     /** Since when a client has been without a connection. */
     private long leftMillis(KeptClientProto client) {
         return client.getOnline() ? Math.max(aliveMillis, client.getSinceMillis()) : client.getSinceMillis();
+    }
+
+    /** The queue of a configured link does not expire. */
+    private boolean outlivesExpiry(Client client) {
+        return SessionKind.of(client.proto().getClientId())
+                .outlivesExpiry(
+                        !subscriptions.getOrDefault(client.session(), List.of()).isEmpty());
     }
 
     private long endOf(KeptClientProto client) {

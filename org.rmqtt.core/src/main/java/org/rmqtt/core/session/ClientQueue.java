@@ -249,6 +249,7 @@ final class ClientQueue implements Iterable<Queued> {
     /** An earlier process may have had another bound. */
     void trim() {
         while (limitedSize() > Math.max(1, outbound.maxQueued())
+                && outbound.queuePolicy().mayTrim()
                 && !outbound.capacity().rejectsWhenFull()
                 && !outbound.session().rejectsPublishers()) {
             dropOldest();

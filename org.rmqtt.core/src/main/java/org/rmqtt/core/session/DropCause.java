@@ -67,7 +67,8 @@ public enum DropCause {
     /** The keys of the broker and the MQTT properties that prevent such drops; empty if there are none. */
     String key(String clientId) {
         SessionKind kind = SessionKind.of(clientId);
-        if (kind instanceof SessionKind.Feed && this != MEMORY) {
+        boolean hasOwnLimits = kind instanceof SessionKind.Feed || kind == SessionKind.Client.LINK_SESSION;
+        if (hasOwnLimits && this != MEMORY && this != TENANT_QUOTA) {
             return keyOfFeed(clientId, kind instanceof SessionKind.WorkQueue);
         }
         return switch (this) {

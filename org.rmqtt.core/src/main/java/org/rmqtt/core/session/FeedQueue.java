@@ -1,6 +1,8 @@
 package org.rmqtt.core.session;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -14,7 +16,7 @@ import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
- * What the queue of a feed has beyond that of a client: bounds in bytes and age, and a count of its own of what it drops.
+ * What the queue of a feed or of an accepted link has beyond that of a client: bounds in bytes and age, and a count of its own of what it drops.
  * Confined to the session's loop.
  */
 public final class FeedQueue implements QueuePolicy {
@@ -25,7 +27,10 @@ public final class FeedQueue implements QueuePolicy {
     private static final int MOST_IN_MEMORY = 65_536;
 
     private final Outbound outbound;
-    private final SessionKind.Feed kind;
+    private final SessionKind kind;
+
+    /** Null unless it is the queue of an accepted link. */
+    private final GrantedQueue granted;
 
     /** Null unless it is a work queue. */
     private final LeaseWindow leases;
@@ -45,10 +50,19 @@ public final class FeedQueue implements QueuePolicy {
     /** The message that was queued last; it may have left the queue. */
     private Message newest;
 
-    FeedQueue(Outbound outbound, SessionKind.Feed kind) {
+    FeedQueue(Outbound outbound, SessionKind kind) {
         this.outbound = outbound;
         this.kind = kind;
         this.leases = kind instanceof SessionKind.WorkQueue ? new LeaseWindow(outbound) : null;
+        this.granted = kind == SessionKind.Client.LINK_SESSION ? new GrantedQueue(outbound.session(), this) : null;
+        if (granted != null) {
+            granted.readGrant();
+        }
+    }
+
+    /** Null unless it is the queue of an accepted link. */
+    public GrantedQueue granted() {
+        return granted;
     }
 
     /** What a message counts for. */
@@ -64,6 +78,21 @@ public final class FeedQueue implements QueuePolicy {
 
     /** The same with a policy for a full queue. */
     public void bound(FeedSettings settings) {
+        setLimits(settings);
+        if (kind.isSiteLink()) {
+            trim();
+        }
+    }
+
+    /** Applies a lowered limit to the backlog. One that is known only by its numbers may have QoS 0 messages, which do not count. */
+    void trim() {
+        if (!outbound.session().inbox().isPersistent()
+                || !outbound.session().inbox().log().hasBacklog()) {
+            outbound.queue().trim();
+        }
+    }
+
+    void setLimits(FeedSettings settings) {
         bound(settings.maxBytes(), settings.maxAge());
         maxMessages = settings.maxMessages();
         whenFull = settings.whenFull();
@@ -72,6 +101,28 @@ public final class FeedQueue implements QueuePolicy {
     /** The bound in messages that the session of a feed gets. It holds without the plug-in too, so one that must not drop has none. */
     public static int sessionBound(FeedSettings settings) {
         return settings.whenFull() == WhenFull.REJECT ? Integer.MAX_VALUE : settings.maxMessages();
+    }
+
+    /** A link's last connection has had the limit of its time, which an edit during an outage may have raised. */
+    @Override
+    public int maxMessages(int ofConnection) {
+        if (granted == null) {
+            return ofConnection;
+        }
+        if (whenFull == null) {
+            return Math.max(ofConnection, GrantedQueue.DEFAULT_MAX_MESSAGES);
+        }
+        return whenFull == WhenFull.REJECT ? Integer.MAX_VALUE : maxMessages;
+    }
+
+    @Override
+    public boolean hasClientLimits() {
+        return false;
+    }
+
+    @Override
+    public boolean mayTrim() {
+        return granted == null || whenFull != null;
     }
 
     @Override
@@ -86,20 +137,23 @@ public final class FeedQueue implements QueuePolicy {
 
     @Override
     public boolean countsRecovered() {
-        return leases != null || outbound.maxQueued() == Integer.MAX_VALUE;
+        return leases != null || outbound.maxQueued() == Integer.MAX_VALUE || !mayTrim();
     }
 
     @Override
     public double usage() {
         long messages = (long) outbound.queued() + (leases == null ? 0 : leases.size());
         long bytes = outbound.queue().bytes() + (leases == null ? 0 : leases.bytes());
-        return messages == 0 ? 0 : Math.max((double) messages / maxMessages, (double) bytes / maxBytes);
+        double own = Math.max((double) messages / maxMessages, (double) bytes / maxBytes);
+        return messages == 0 ? 0 : Math.max(own, outbound.capacity().quotaUsage());
     }
 
     /** A feed gets whole topics, and no delivery interceptor applies. */
     @Override
     public Message shown(Message message) {
-        return MessageTime.toMachine(message, outbound.session().context().env());
+        return granted != null
+                ? granted.shown(message)
+                : MessageTime.toMachine(message, outbound.session().context().env());
     }
 
     @Override
@@ -141,10 +195,13 @@ public final class FeedQueue implements QueuePolicy {
     /** In a cluster, the queue of one node is for what is published there. */
     @Override
     public boolean wants(Message message, Share share) {
+        if (!(kind instanceof SessionKind.Feed feed)) {
+            return granted.wants(message, share);
+        }
         if (kind instanceof SessionKind.LinkFeed && LinkIds.hasCrossed(message.origin())) {
             return false;
         }
-        long node = kind.node();
+        long node = feed.node();
         if (kind instanceof SessionKind.PeerQueue
                 || outbound.session().context().services().cluster().fetcher() != null) {
             long from = message.origin().nodeId();
@@ -255,7 +312,10 @@ public final class FeedQueue implements QueuePolicy {
             leases.withdraw();
         }
         unwanted = outbound.queued();
-        int sent = underWay + outbound.inflightMessages().forgetAll();
+        int sent = underWay
+                + (granted == null
+                        ? outbound.inflightMessages().forgetAll()
+                        : outbound.inflightMessages().purge());
         long count = (long) unwanted + sent;
         dropped += sent;
         if (count > 0) {
@@ -266,6 +326,20 @@ public final class FeedQueue implements QueuePolicy {
         return count;
     }
 
+    /** The reader of a feed counts its window itself; a link's connection does not. */
+    private Feed.Queue withInflight(long oldestQueued) {
+        List<Message> sent = outbound.inflightMessages().window().inOrder().stream()
+                .map(inflight -> inflight.message)
+                .filter(Objects::nonNull)
+                .toList();
+        return new Feed.Queue(
+                (long) outbound.queued() + sent.size(),
+                outbound.queue().bytes()
+                        + sent.stream().mapToLong(FeedQueue::bytesOf).sum(),
+                sent.isEmpty() ? oldestQueued : sent.get(0).createdMillis(),
+                dropped);
+    }
+
     /** What waits, and how many messages are under way. */
     public Feed.Queue view() {
         if (leases != null) {
@@ -274,6 +348,9 @@ public final class FeedQueue implements QueuePolicy {
         outbound.drain();
         Queued head = outbound.queue().peek();
         long oldest = head == null ? 0 : head.message().createdMillis();
+        if (granted != null) {
+            return withInflight(oldest);
+        }
         return leases == null || leases.size() == 0
                 ? new Feed.Queue(
                         (long) outbound.queued() + outbound.inflight(),

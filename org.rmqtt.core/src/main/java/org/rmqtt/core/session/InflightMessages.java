@@ -317,6 +317,7 @@ public final class InflightMessages {
         } else {
             SharedCopies.settled(session(), inflight.share);
             events().dropped(session(), inflight.message, shown == null ? DropReason.REFUSED : DropReason.TOO_LARGE);
+            outbound.queuePolicy().dropped(1);
         }
     }
 
@@ -448,12 +449,7 @@ public final class InflightMessages {
                 DrainReserves.repay(session(), inflight);
                 inflight.state = InflightState.RELEASED;
                 events().acked(session(), inflight);
-                outbound.memory().settled(inflight);
-                inflight.message = null;
-                if (inflight.stored != null) {
-                    inflight.isReleasing = true;
-                    inflight.stored.received(() -> released(inflight));
-                }
+                release(inflight);
             } else {
                 timers().duplicateAcknowledged();
             }
@@ -500,6 +496,38 @@ public final class InflightMessages {
         List<Inflight> sent = window.inOrder();
         sent.forEach(inflight -> complete(inflight, false));
         return sent.size();
+    }
+
+    /**
+     * Drops the messages that an offline client has not acknowledged, and returns how many there were. The client may hold the packet identifier
+     * of a QoS 2 message, so that exchange continues with PUBREL.
+     */
+    int purge() {
+        if (outbound.connection() != null) {
+            return 0;
+        }
+        List<Inflight> sent = window.inOrder();
+        sent.removeIf(inflight -> inflight.state == InflightState.RELEASED);
+        for (Inflight inflight : sent) {
+            if (inflight.qos == QoS.EXACTLY_ONCE) {
+                release(inflight);
+            } else {
+                complete(inflight, false);
+            }
+        }
+        persistSent();
+        return sent.size();
+    }
+
+    /** Only the packet identifier of a QoS 2 message stays. */
+    private void release(Inflight inflight) {
+        inflight.state = InflightState.RELEASED;
+        outbound.memory().settled(inflight);
+        inflight.message = null;
+        if (inflight.stored != null) {
+            inflight.isReleasing = true;
+            inflight.stored.received(() -> released(inflight));
+        }
     }
 
     private void complete(Inflight inflight, boolean isAcknowledged) {

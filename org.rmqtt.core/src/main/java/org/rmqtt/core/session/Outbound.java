@@ -77,8 +77,8 @@ public final class Outbound {
     Outbound(Session session) {
         this.session = session;
         this.memory = new SessionMemory(session);
-        this.queuePolicy = session.kind() instanceof SessionKind.Feed feed
-                ? new FeedQueue(this, feed)
+        this.queuePolicy = isFeed() || session.kind() == SessionKind.Client.LINK_SESSION
+                ? new FeedQueue(this, session.kind())
                 : new ClientQueuePolicy(session);
         this.isMailbox = session.kind() == SessionKind.Service.MAILBOX;
         this.capacity = new QueueCapacity(session);
@@ -87,10 +87,10 @@ public final class Outbound {
 
     /** Whether a plug-in or another node reads the session, and not an MQTT client. */
     public boolean isFeed() {
-        return queuePolicy instanceof FeedQueue;
+        return session.kind() instanceof SessionKind.Feed;
     }
 
-    /** Only for the session of a feed. */
+    /** Only for the session of a feed or of an accepted link. */
     public FeedQueue feed() {
         return (FeedQueue) queuePolicy;
     }
@@ -342,6 +342,7 @@ public final class Outbound {
                 SharedCopies.withheld(session, message, qos, share);
             } else {
                 clientEvents().drops().add(session, DropCause.REFUSED, 1, message);
+                queuePolicy.dropped(1);
             }
             settle(kept);
             return false;
@@ -352,6 +353,7 @@ public final class Outbound {
                 || !connection.publish(
                         shown, shown == message ? frames : null, qos, retain, false, packetId, subscriptionIds)) {
             clientEvents().dropped(session, message, shown == null ? DropReason.REFUSED : DropReason.TOO_LARGE);
+            queuePolicy.dropped(1);
             SharedCopies.settled(session, share);
             settle(kept);
             return false;
@@ -398,7 +400,7 @@ public final class Outbound {
             counters().add(Counter.QOS0_SKIPPED);
             missed(entry);
         } else if (!capacity.admits(entry)) {
-            drop(entry, isFeed() ? DropCause.QUEUE_FULL : DropCause.TENANT_QUOTA);
+            drop(entry, queuePolicy.admits(entry) ? DropCause.TENANT_QUOTA : DropCause.QUEUE_FULL);
         } else if (line.add(entry) && line == queue) {
             counters().queued(line.size());
             queuePolicy.queued(entry.message());
@@ -563,9 +565,14 @@ public final class Outbound {
 
     /** The listener's default lifetime does not apply to the retained message of a topic. */
     private boolean isExpired(Queued entry, long now) {
-        return entry.isExpired(
-                        now, policy == null ? Duration.ZERO : policy.expiry().message())
+        return entry.isExpired(now, defaultLifetime())
                 && (entry.message().isExpired(now) || !isRetained(entry.message()));
+    }
+
+    private Duration defaultLifetime() {
+        return policy == null || !queuePolicy.hasClientLimits()
+                ? Duration.ZERO
+                : policy.expiry().message();
     }
 
     /** The age at which {@link #isExpired} holds for a message; -1 for never. */
@@ -573,7 +580,7 @@ public final class Outbound {
         if (message.properties().hasExpiry()) {
             return Duration.ofSeconds(message.properties().expirySeconds()).toMillis();
         }
-        Duration lifetime = policy == null ? Duration.ZERO : policy.expiry().message();
+        Duration lifetime = defaultLifetime();
         return lifetime.isZero() || isRetained(message) ? -1 : lifetime.toMillis();
     }
 

@@ -37,14 +37,14 @@ final class QueueCapacity {
     }
 
     int maxMessages() {
-        return maxMessages;
+        return policy().maxMessages(maxMessages);
     }
 
     /** 0 for no limit. A feed applies its own. */
     long maxBytes() {
-        return session.outbound().isFeed()
-                ? 0
-                : session.context().services().registry().maxQueueBytes();
+        return policy().hasClientLimits()
+                ? session.context().services().registry().maxQueueBytes()
+                : 0;
     }
 
     void setMaxMessages(int messages) {
@@ -71,7 +71,7 @@ final class QueueCapacity {
     void queued(Queued entry) {
         updateQuota();
         if (entry.share() != null
-                && (session.outbound().queued() >= maxMessages
+                && (session.outbound().queued() >= maxMessages()
                         || session.outbound().queue().isAtByteLimit())
                 && policy().redirectsWhenFull()) {
             overflow().markFull(entry.share().filter());

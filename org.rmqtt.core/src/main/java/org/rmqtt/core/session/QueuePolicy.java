@@ -6,7 +6,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.routing.Share;
 
 /**
- * How the queue of an MQTT client differs from that of a feed. It has two implementations, so that the JIT compiler inlines both. Confined to the
+ * How the queue of an MQTT client differs from that of a feed or a site link. It has two implementations, so that the JIT compiler inlines both. Confined to the
  * session's loop.
  */
 sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
@@ -29,6 +29,21 @@ sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
 
     /** Whether the messages of a shared group go to other members when the queue is full. */
     boolean redirectsWhenFull();
+
+    /** The limit in messages, given that of the session's last connection. */
+    default int maxMessages(int ofConnection) {
+        return ofConnection;
+    }
+
+    /** Whether the listener's and the broker's settings for the size and the age of a queue apply. */
+    default boolean hasClientLimits() {
+        return true;
+    }
+
+    /** Whether a queue above its limit is cut down to it. */
+    default boolean mayTrim() {
+        return true;
+    }
 
     /** Whether a QoS 0 message is queued like one of QoS 1 now. */
     default boolean persistsQos0() {

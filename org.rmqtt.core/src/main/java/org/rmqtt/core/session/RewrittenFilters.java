@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.rmqtt.api.mqtt.Message;
@@ -85,6 +86,12 @@ public final class RewrittenFilters {
     /** Whether a subscription is only the note of another one. */
     public static boolean isNote(String filter) {
         return filter.startsWith(NOTE);
+    }
+
+    /** The rewritten filter that a note is about; empty for a note of another kind. */
+    static Optional<String> filterOfNote(String note) {
+        String[] parts = note.substring(NOTE.length()).split("/", -1);
+        return parts.length == 2 ? Optional.of(Levels.unescape(parts[0])) : Optional.empty();
     }
 
     /** Takes in a note that the shared state has. */

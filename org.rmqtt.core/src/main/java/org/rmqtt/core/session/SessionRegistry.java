@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.limits.memory.StateWeight;
 
@@ -21,6 +22,19 @@ public final class SessionRegistry {
     private volatile boolean storesQos0 = true;
     private volatile long maxQueueBytes;
     private volatile WhenFull whenFull = WhenFull.DROP_OLDEST;
+
+    /** By link name; null until the link plug-in has been configured on this node. */
+    private volatile Map<String, LinkQueues.Grant> linkGrants;
+
+    /** The grants of site links by name; null if they are not known. */
+    public Map<String, LinkQueues.Grant> linkGrants() {
+        return linkGrants;
+    }
+
+    /** Replaces the grants of site links. */
+    public void setLinkGrants(Map<String, LinkQueues.Grant> grants) {
+        linkGrants = grants;
+    }
 
     /** The session of a client, or null. */
     public Session get(String clientId) {

@@ -320,6 +320,11 @@ public final class BrokerState {
         return List.copyOf(data.nodeFeeds);
     }
 
+    /** The client ids of the sessions of accepted site links. Call it while nothing is applied. */
+    public List<String> linkSessions() {
+        return List.copyOf(data.linkSessions);
+    }
+
     /** All clients, in no order. */
     public Collection<ClientRecord> clients() {
         return Collections.unmodifiableCollection(data.clients.values());

@@ -155,6 +155,12 @@ public final class ClientRecord {
         return current == null ? 0 : current.sizeWithoutNotes();
     }
 
+    /** Whether it has a subscription or a note; any thread. */
+    public boolean hasSubscriptions() {
+        SubscriptionSet current = subscriptions;
+        return current != null && current.hasAny();
+    }
+
     /** The subscription with this filter text, or null. */
     public Subscription subscription(String text) {
         return subscriptions == null ? null : subscriptions.get(text);

@@ -249,6 +249,7 @@ final class ClientRules {
         client.online = false;
         data.clients.remove(client.clientId());
         data.nodeFeeds.remove(client.clientId());
+        data.linkSessions.remove(client.clientId());
         data.copies.change(client.inbox, null);
         data.observer().removed(client, why);
     }

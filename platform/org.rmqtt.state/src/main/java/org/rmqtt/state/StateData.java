@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.state.Command.NodeRef;
 
 /** What a {@link BrokerState} consists of. Written by the applier only; an image reads the clients beside it. */
@@ -23,6 +24,9 @@ final class StateData {
 
     /** The ids of the clients that are the queue of a feed on one node. */
     final Set<String> nodeFeeds = new TreeSet<>();
+
+    /** The ids of the sessions of accepted site links. */
+    final Set<String> linkSessions = new TreeSet<>();
 
     final Obligations obligations = new Obligations(this);
     final SubscriptionBook subscriptions = new SubscriptionBook(this);
@@ -123,6 +127,8 @@ final class StateData {
         clients.put(clientId, client);
         if (InnerIds.nodeOfFeed(clientId) > 0) {
             nodeFeeds.add(clientId);
+        } else if (LinkIds.isDataSession(clientId)) {
+            linkSessions.add(clientId);
         }
         return client;
     }

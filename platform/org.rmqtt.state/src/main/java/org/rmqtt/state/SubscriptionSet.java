@@ -34,6 +34,10 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
         return size;
     }
 
+    synchronized boolean hasAny() {
+        return size > 0;
+    }
+
     synchronized int sizeWithoutNotes() {
         return size - notes;
     }

@@ -92,12 +92,14 @@ final class Bridge implements BridgeControl {
 
         List<Route> routes = plugin.routes(settings);
         isIngress = routes.isEmpty() || site.options().hasDynamicFilters();
-        FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
+        FeedSettings queue = routes.isEmpty() && !site.options().hasDynamicFilters()
+                ? FeedSettings.of(site.name())
+                : queue(settings, routes);
         outlet = new Outlet(site, routes, queue.maxAge(), System::nanoTime, new SplittableRandom());
         site.setOldestPending(outlet::oldestPendingMillis);
         feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
                 ? null
-                : site.options().hasDynamicFilters() && !routes.isEmpty()
+                : site.options().hasDynamicFilters()
                         ? runtime.dynamicFeed(queue, outlet::offer)
                         : runtime.feed(queue, outlet::offer);
         site.setFeed(feed);

@@ -2,17 +2,20 @@ package org.rmqtt.link;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.ClientView;
-import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.link.LinkQueues;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,26 +27,25 @@ final class AcceptedLink implements BridgeControl {
     /** Besides the current control connection there may be a test, and some whose end has not been noticed. */
     private static final int MAX_ANNOUNCERS = 4;
 
+    private static final String NEVER_CONNECTED = "the other side has never connected, so nothing is queued for it";
+
     private final LinkContext context;
+    private final LinkTraffic traffic;
     private final Deque<Announcer> announcers = new ArrayDeque<>();
     private volatile Table grant;
-
-    /** Mounted, once it is known to have a tenant. */
-    private volatile String sessionId;
 
     // guarded by this
     private State state = State.STANDBY;
     private String server = "";
     private String lastError = "";
     private long lastErrorMillis;
-    private long backlog;
+    private Feed.Queue queue = Feed.Queue.NONE;
     private long dropped;
-    private long drainedMillis = System.currentTimeMillis();
 
-    AcceptedLink(LinkContext context, Table grant) {
+    AcceptedLink(LinkContext context, Table grant, LinkTraffic traffic) {
         this.context = context;
+        this.traffic = traffic;
         this.grant = grant;
-        this.sessionId = LinkIds.PREFIX + grant.text("name");
     }
 
     void change(Table next) {
@@ -53,13 +55,9 @@ final class AcceptedLink implements BridgeControl {
         grant = next;
     }
 
-    void locate(String mountedSessionId) {
-        sessionId = mountedSessionId;
-    }
-
     /** A control connection has been accepted. */
     void announceTo(String controlId) {
-        sessionId = controlId.substring(0, controlId.lastIndexOf('/'));
+        String sessionId = controlId.substring(0, controlId.lastIndexOf('/'));
         if (announcers.size() == MAX_ANNOUNCERS) {
             announcers.remove().close("another connection has the same link name");
         }
@@ -72,25 +70,39 @@ final class AcceptedLink implements BridgeControl {
     void check() {
         announcers.removeIf(Announcer::isClosed);
         announcers.forEach(Announcer::check);
-        context.runtime()
-                .client(sessionId)
-                .thenAcceptBothAsync(context.runtime().owner(sessionId), this::sample, context.thread());
-        context.runtime().drops(sessionId).thenAccept(this::sampleDrops);
+        var unused = refresh();
     }
 
-    private synchronized void sample(Optional<ClientView> session, long owner) {
+    private CompletionStage<Void> refresh() {
+        return context.runtime().linkQueues().status(grant.text("name")).thenCompose(status -> {
+            CompletionStage<Optional<ClientView>> session = status.filter(
+                            each -> each.queue().isPresent())
+                    .map(each -> context.runtime().client(each.clientId()))
+                    .orElse(CompletableFuture.completedFuture(Optional.empty()));
+            return session.thenAccept(view -> sample(status, view));
+        });
+    }
+
+    private synchronized void sample(Optional<LinkQueues.Status> status, Optional<ClientView> session) {
         State before = state;
         long now = System.currentTimeMillis();
-        backlog = session.map(view -> (long) view.queueMessages() + view.inflightMessages())
-                .orElse(0L);
-        drainedMillis = session.filter(view -> view.queueMessages() > 0).isPresent() ? drainedMillis : now;
+        Feed.Queue next = status.flatMap(LinkQueues.Status::queue).orElse(Feed.Queue.NONE);
+        // the count of a queue begins anew when it returns to this node
+        dropped += Math.max(0, next.dropped() - queue.dropped());
+        queue = next;
         server = session.map(view -> view.client().connection().remoteText()).orElse("");
-        if (grant.flag("paused")) {
-            state = session.isEmpty() && owner != 0 ? State.STANDBY : State.PAUSED;
+        if (status.isPresent() && session.isEmpty()) {
+            state = State.STANDBY;
+        } else if (grant.flag("paused")) {
+            state = State.PAUSED;
         } else if (session.isEmpty()) {
-            state = owner == 0 ? State.CONNECTING : State.STANDBY;
+            state = State.CONNECTING;
         } else {
             state = session.get().connected() ? State.CONNECTED : State.DOWN;
+        }
+        if (status.isEmpty() != lastError.equals(NEVER_CONNECTED)) {
+            lastError = status.isEmpty() ? NEVER_CONNECTED : "";
+            lastErrorMillis = status.isEmpty() ? now : 0;
         }
         if (state == State.DOWN && before != State.DOWN) {
             lastError = "the other side is not connected: "
@@ -101,15 +113,6 @@ final class AcceptedLink implements BridgeControl {
         } else if (state == State.CONNECTED && before != State.CONNECTED) {
             LOG.info("Link {} from {} is connected", grant.text("name"), server);
         }
-    }
-
-    private synchronized void sampleDrops(Optional<DropView> drops) {
-        dropped = Math.max(dropped, drops.map(DropView::total).orElse(0L));
-    }
-
-    /** Whether no node has been found to have its session. */
-    synchronized boolean isMissing() {
-        return state == State.CONNECTING;
     }
 
     void close(String reason) {
@@ -127,28 +130,43 @@ final class AcceptedLink implements BridgeControl {
                 state,
                 lastError,
                 lastErrorMillis,
-                Map.of("dropped", dropped),
-                Map.of(
-                        "queue_messages",
-                        backlog,
-                        "queue_age_seconds",
-                        backlog == 0 ? 0 : Math.max(0, System.currentTimeMillis() - drainedMillis) / 1000));
+                new TreeMap<>(Map.of("sent", traffic.sent(), "received", traffic.received(), "dropped", dropped)),
+                gauges());
     }
 
-    /** Ends the session. The other side subscribes again when it reconnects. */
+    private Map<String, Long> gauges() {
+        long ageMillis = queue.oldestMillis() == 0 ? 0 : System.currentTimeMillis() - queue.oldestMillis();
+        Map<String, Long> gauges = new LinkedHashMap<>();
+        gauges.put("queue_messages", queue.messages());
+        gauges.put("queue_bytes", queue.bytes());
+        gauges.put("queue_age_seconds", Math.max(0, ageMillis) / 1000);
+        gauges.put("dead_letters", 0L);
+        return gauges;
+    }
+
     @Override
-    public synchronized CompletionStage<Long> dropQueue() {
-        long count = backlog;
-        return count == 0
-                ? CompletableFuture.completedFuture(0L)
-                : context.runtime().kick(sessionId).thenApply(existed -> count);
+    public String withoutDeadLetters() {
+        return "the accepting side of a link has no dead letters and no failed message to skip; the dialing side"
+                + " stores the messages that either side rejects";
+    }
+
+    @Override
+    public CompletionStage<Long> dropQueue() {
+        return context.runtime().linkQueues().purge(grant.text("name")).thenCompose(count -> refresh()
+                .thenApply(done -> count));
     }
 
     @Override
     public synchronized CompletionStage<Void> test() {
-        return state == State.CONNECTED || state == State.STANDBY
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(
-                        new IllegalStateException("the other side is not connected; test the link there"));
+        return switch (state) {
+            case CONNECTED, STANDBY -> CompletableFuture.completedFuture(null);
+            case PAUSED -> failure("the link is paused; resume it first");
+            case CONNECTING -> failure("the other side has never connected; test the link there");
+            case DOWN -> failure("the other side is not connected; test the link there");
+        };
+    }
+
+    private static CompletionStage<Void> failure(String reason) {
+        return CompletableFuture.failedFuture(new IllegalStateException(reason));
     }
 }

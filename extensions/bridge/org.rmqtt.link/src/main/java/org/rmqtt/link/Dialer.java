@@ -89,7 +89,8 @@ final class Dialer implements Link {
     private void setServerInterest(Set<String> announced) {
         FilterSet filters = new FilterSet(Interest.intersect(announced, out));
         session.setServerInterest(filters);
-        site.setFilters(filters.filters());
+        // the feed restricts them itself, so that a wider out applies during an outage too
+        site.setFilters(announced);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.rmqtt.link;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
@@ -34,9 +35,6 @@ import org.rmqtt.api.tenant.Tenant;
 final class Grants {
 
     static final String PAUSED = "the link is paused there";
-
-    /** The session of a tenant's link is found by a scan of all sessions, unless it has connected to this node. */
-    private static final long SCAN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final Duration MIN_SESSION_EXPIRY = Duration.ofDays(1);
 
@@ -66,10 +64,10 @@ final class Grants {
     private final AccessControl access;
     private final BundleContext bundle;
     private final Map<String, Running> running = new HashMap<>();
+    private final Map<String, LinkTraffic> traffic = new ConcurrentHashMap<>();
     private volatile Map<String, Table> byName = Map.of();
     private volatile Map<String, Gate> gates = Map.of();
     private volatile String obstacle = "";
-    private long scanNanos = System.nanoTime();
 
     Grants(LinkContext context, AccessControl access, BundleContext bundle) {
         this.access = access;
@@ -105,6 +103,7 @@ final class Grants {
                 Running removed = Objects.requireNonNull(running.remove(name));
                 removed.link.close(reasonOfRemoval);
                 removed.registration.unregister();
+                traffic.remove(name);
             }
         }
         grants.forEach((name, grant) ->
@@ -112,8 +111,12 @@ final class Grants {
     }
 
     private Running start(Table grant) {
-        AcceptedLink link = new AcceptedLink(context, grant);
+        AcceptedLink link = new AcceptedLink(context, grant, trafficOf(grant));
         return new Running(link, bundle.registerService(BridgeControl.class, link, null));
+    }
+
+    private LinkTraffic trafficOf(Table grant) {
+        return traffic.computeIfAbsent(grant.text("name"), name -> new LinkTraffic());
     }
 
     /** The link that a local client id belongs to; empty for an ordinary client. */
@@ -169,8 +172,9 @@ final class Grants {
             return REMOVED;
         }
         LinkPeer peer = new LinkPeer(client, connect, gate.grant);
-        return new GrantedConnection(
-                peer, LinkStages.of(context, peer), () -> gate.revocation, gate.withheld::increment);
+        List<LinkStage> stages = new ArrayList<>(LinkStages.of(context, peer));
+        stages.add(trafficOf(gate.grant));
+        return new GrantedConnection(peer, stages, () -> gate.revocation, gate.withheld::increment);
     }
 
     static boolean isControl(String localClientId) {
@@ -190,8 +194,6 @@ final class Grants {
         Running granted = grantOf(local) == null ? null : running.get(nameOf(local.clientId()));
         if (granted != null && isControl(local.clientId())) {
             granted.link.announceTo(client.clientId());
-        } else if (granted != null) {
-            granted.link.locate(client.clientId());
         }
     }
 
@@ -216,15 +218,6 @@ final class Grants {
     /** Call it once a second. */
     void check() {
         running.values().forEach(each -> each.link.check());
-        if (System.nanoTime() - scanNanos >= 0 && running.values().stream().anyMatch(each -> each.link.isMissing())) {
-            scanNanos = System.nanoTime() + SCAN_NANOS;
-            context.runtime()
-                    .clients(
-                            view -> !view.connected()
-                                    && LinkIds.isLink(view.client().clientId()),
-                            Integer.MAX_VALUE)
-                    .thenAcceptAsync(found -> found.forEach(view -> serve(view.client())), context.thread());
-        }
     }
 
     void close() {

@@ -156,7 +156,15 @@ public final class LinkKeys {
                 @MoreKeys.Key(
                         name = "queue.max_age",
                         absent = "7d",
-                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS))
+                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
+                @MoreKeys.Key(
+                        name = "queue.max_size",
+                        absent = "1GB",
+                        takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @MoreKeys.Key(
+                        name = "queue.when_full",
+                        absent = "drop_oldest",
+                        takes = @Takes(words = {"drop_oldest", "reject"}))
             })
     interface Grants {}
 

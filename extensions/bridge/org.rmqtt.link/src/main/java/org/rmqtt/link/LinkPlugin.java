@@ -117,6 +117,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     protected void configured(Table next) {
         status.configure(next);
         settings = next;
+        QueueSettings.apply(next, runtime().linkQueues());
         parts.grants.configure(LinkKeys.enabled(next, "grants"));
     }
 

@@ -17,6 +17,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.rmqtt.api.bridge.BridgeTester;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -181,6 +182,11 @@ public final class BridgeTestEndpoint {
     }
 
     private BridgeTester tester(String plugin) {
+        if (plugin.equals(LinkIds.PLUGIN)) {
+            throw ApiException.bad(
+                    "a link cannot be tested or previewed before it is saved; save it, and use PUT /api/v1/bridges/"
+                            + plugin + "/{name}/test");
+        }
         for (Bundle bundle : context.getBundles()) {
             String header = bundle.getHeaders("").get(BridgeTester.HEADER);
             for (String clause : header == null ? new String[0] : header.strip().split("\\s*,\\s*")) {

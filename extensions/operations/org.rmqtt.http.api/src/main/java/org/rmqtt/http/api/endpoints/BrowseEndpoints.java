@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.MessagePage;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
@@ -59,7 +60,21 @@ public record BrowseEndpoints(NodeQueries queries, BrokerRuntime runtime) {
                 "get_bridge_queue",
                 "Lists the queued messages of a bridge, without consuming them",
                 PAGING,
-                request -> browseFeed(request, request.path("plugin") + "/" + request.path("name"))));
+                this::browseBridge));
+    }
+
+    /** The queue of an accepted link is a session, and that of any other bridge a feed. */
+    private CompletionStage<Reply> browseBridge(Request request) {
+        String plugin = request.path("plugin");
+        String name = request.path("name");
+        if (!plugin.equals(LinkIds.PLUGIN)) {
+            return browseFeed(request, plugin + "/" + name);
+        }
+        return runtime.linkQueues()
+                .status(name)
+                .thenCompose(accepted -> accepted.isPresent()
+                        ? browseClient(request, accepted.get().clientId())
+                        : browseFeed(request, plugin + "/" + name));
     }
 
     private static String cursor(Request request) {
@@ -73,7 +88,10 @@ public record BrowseEndpoints(NodeQueries queries, BrokerRuntime runtime) {
     }
 
     private CompletionStage<Reply> browseClient(Request request) {
-        String clientId = request.asked("clientid");
+        return browseClient(request, request.asked("clientid"));
+    }
+
+    private CompletionStage<Reply> browseClient(Request request, String clientId) {
         return browse(clientId, cursor(request), arguments(request))
                 .thenApplyAsync(
                         page -> Reply.json(page.orElseThrow(
@@ -106,7 +124,10 @@ public record BrowseEndpoints(NodeQueries queries, BrokerRuntime runtime) {
                     return browseFeed(feed, next.get(), "", arguments, true);
                 }
                 if (next.isEmpty() && found.isEmpty() && !isKnown) {
-                    throw ApiException.missing("no queue found for " + feed);
+                    throw ApiException.missing("no queue found for " + feed
+                            + (feed.startsWith(LinkIds.PLUGIN + "/")
+                                    ? "; a grant has one from the first connection of its link"
+                                    : ""));
                 }
                 next.ifPresent(later -> page.addProperty("next", later + "."));
                 return CompletableFuture.completedFuture(page);

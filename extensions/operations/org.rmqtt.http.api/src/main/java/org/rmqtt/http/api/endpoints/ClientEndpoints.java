@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -15,6 +16,7 @@ import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.LargeReplies;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
@@ -190,7 +192,13 @@ public final class ClientEndpoints {
     }
 
     private CompletionStage<Reply> kick(String clientId) {
-        return runtime.kick(clientId).thenApply(existed -> {
+        return runtime.kick(clientId).handle((existed, failure) -> {
+            if (failure != null) {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                throw cause instanceof UnsupportedOperationException
+                        ? new ApiException(409, Failures.reason(cause))
+                        : new CompletionException(cause);
+            }
             if (!existed) {
                 throw ApiException.missing("no session found for client " + clientId);
             }

@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The table of one bridge in the configuration of this node. Other nodes may have it at another index.
+ * The table of one bridge, link or grant in the configuration of this node. Other nodes may have it at another index.
  *
  * @param prefix the start of its keys, such as {@code bridges.2.}
  * @param values by key without the prefix, with secrets
  */
 record SavedBridge(String prefix, Map<String, Object> values) {
-    private static final Pattern PREFIX = Pattern.compile("^bridges\\.\\d+\\.");
+    private static final Pattern PREFIX = Pattern.compile("^(?:bridges|links|grants)\\.\\d+\\.");
     private static final String DEFAULT_NAME = "default";
 
     static Optional<SavedBridge> find(Map<String, Object> configuration, String name) {

@@ -7,6 +7,7 @@ import com.google.gson.JsonPrimitive;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -19,6 +20,8 @@ import org.rmqtt.http.api.http.Json;
 
 /** What this node says of its bridges, and does to them. */
 public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, PluginActions plugins) {
+    private static final Set<String> DEAD_LETTER_CHANGES =
+            Set.of("bridge.skip", "bridge.letters.retry", "bridge.letters.purge");
 
     private Stream<BridgeControl.View> views() {
         return bridges.get().stream().map(BridgeControl::view);
@@ -36,6 +39,9 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
                         && each.view().name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> missing(plugin, name));
+        if (DEAD_LETTER_CHANGES.contains(what) && !bridge.withoutDeadLetters().isEmpty()) {
+            throw new ApiException(409, bridge.withoutDeadLetters());
+        }
         return switch (what) {
             case "bridge.pause.key" ->
                 CompletableFuture.completedFuture(

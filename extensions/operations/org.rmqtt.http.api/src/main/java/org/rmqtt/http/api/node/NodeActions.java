@@ -19,6 +19,7 @@ import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.StreamView;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.http.api.figures.History;
@@ -263,7 +264,9 @@ public final class NodeActions {
 
     private CompletionStage<JsonElement> purge(JsonObject with) {
         return runtime.clients(
-                        view -> !view.connected() && !view.client().clientId().startsWith(Request.INNER_CLIENTS),
+                        view -> !view.connected()
+                                && !view.client().clientId().startsWith(Request.INNER_CLIENTS)
+                                && !LinkIds.isLink(view.client().clientId()),
                         with.get("_limit").getAsInt())
                 .thenCompose(views -> new Purge(
                                 runtime,

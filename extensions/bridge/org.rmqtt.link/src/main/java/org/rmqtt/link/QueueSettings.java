@@ -1,0 +1,56 @@
+package org.rmqtt.link;
+
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.link.LinkQueues;
+
+/** Tells the core which links are configured. A disabled one is: it keeps its queue and its interest. */
+final class QueueSettings {
+
+    private QueueSettings() {}
+
+    static void apply(Table settings, LinkQueues queues) {
+        Map<String, LinkQueues.Grant> grants = new HashMap<>();
+        for (Table grant : settings.tables("grants")) {
+            String name = grant.text("name");
+            if (!name.isEmpty() && (grant.flag("enable") || !grants.containsKey(name))) {
+                grants.put(name, of(grant));
+            }
+        }
+        queues.configure(
+                grants.values(),
+                settings.tables("links").stream()
+                        .filter(link -> !link.flag("enable"))
+                        .map(link -> link.text("name"))
+                        .collect(Collectors.toSet()));
+    }
+
+    private static LinkQueues.Grant of(Table grant) {
+        TopicMapping mapping = new TopicMapping(null, grant.text("prefix"));
+        Set<String> topics = grant.flag("enable")
+                ? grant.texts("out").stream()
+                        .map(mapping::siteToLocal)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.toSet())
+                : Set.of();
+        return new LinkQueues.Grant(
+                new FeedSettings(
+                        grant.text("name"),
+                        topics,
+                        Set.of(),
+                        grant.number("max_inflight"),
+                        grant.number("queue.max_messages"),
+                        grant.size("queue.max_size"),
+                        grant.duration("queue.max_age"),
+                        false,
+                        WhenFull.valueOf(grant.text("queue.when_full").toUpperCase(Locale.ROOT))),
+                mapping.prefix());
+    }
+}

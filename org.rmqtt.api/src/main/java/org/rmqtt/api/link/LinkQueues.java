@@ -1,0 +1,53 @@
+package org.rmqtt.api.link;
+
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+
+/**
+ * The queues of site links. On the accepting side a queue is the session {@code $link/NAME}, which the first connection of the link creates.
+ * It has the limits of a {@link Feed}, does not expire, and ends only after its grant was removed. Thread-safe; nothing blocks.
+ */
+@ProviderType
+public interface LinkQueues {
+
+    /**
+     * What a grant says of its queue.
+     *
+     * @param queue the link's name and limits. Its filters are the topics that may be queued, with the prefix and without a tenant. With none,
+     *     the queue accepts nothing, but keeps its messages and its interest
+     * @param prefix what the link's topics begin with on this side; the interest follows a change of it
+     */
+    record Grant(FeedSettings queue, String prefix) {}
+
+    /**
+     * The queue of an accepted link.
+     *
+     * @param clientId mounted
+     * @param node the node that owns it
+     * @param queue present only on that node, unless the queue is being recovered. It includes the messages in flight
+     */
+    record Status(String clientId, long node, Optional<Feed.Queue> queue) {}
+
+    /**
+     * Replaces what this node knows of the configuration; it stays in effect while the plug-in is stopped. The queue of any other grant accepts
+     * no more messages, and ends when it is empty.
+     *
+     * @param disabledLinks the dialed links that are configured but do not run. Their feeds keep their interest when they are retired
+     */
+    void configure(Collection<Grant> grants, Set<String> disabledLinks);
+
+    /** The queue of a grant, on whatever node; empty if its link has never connected. Of several tenants, that which connected last. */
+    CompletionStage<Optional<Status>> status(String name);
+
+    /**
+     * Deletes the messages of a grant's queue if this node owns it, except those in flight on an open connection.
+     *
+     * @return completes with their number; fails with an {@link IllegalStateException} while the queue is being recovered
+     */
+    CompletionStage<Long> purge(String name);
+}

@@ -1,0 +1,189 @@
+package org.rmqtt.core.feed;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.link.LinkQueues;
+import org.rmqtt.core.cluster.Views;
+import org.rmqtt.core.kind.SessionKind;
+import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.node.StateReader;
+import org.rmqtt.core.session.GrantedQueue;
+import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionNames;
+import org.rmqtt.core.session.SessionServices;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+
+/** Applies the grants to the link sessions that this node owns, and protects the queues of links on both sides. Thread-safe. */
+public final class NodeLinkQueues implements LinkQueues {
+    private static final long REVIEW_MILLIS = 1000;
+
+    private record Owned(String clientId, long node) {}
+
+    private final Feeds feeds;
+    private final StateReader states;
+    private final LoopContext context;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+
+    /** Does nothing until it is configured. Its timer runs on the loop of the context. */
+    public NodeLinkQueues(Feeds feeds, StateReader states, LoopContext context) {
+        this.feeds = feeds;
+        this.states = states;
+        this.context = context;
+    }
+
+    /** See {@link SessionKind#outlivesExpiry}. */
+    public static boolean outlivesExpiry(String clientId, @Nullable ClientRecord client) {
+        return SessionKind.of(clientId).outlivesExpiry(client != null && client.hasSubscriptions());
+    }
+
+    /** Completes with why an operator may not delete a session; empty if it is not the queue of a configured link. */
+    public CompletionStage<Optional<String>> refusalToDelete(String clientId) {
+        return states.read(state -> Optional.ofNullable(state.client(clientId))
+                .filter(this::isConfigured)
+                .map(client -> "session " + SessionNames.quote(clientId) + " is the queue of a configured link;"
+                        + " purge or pause the link under /api/v1/bridges/" + LinkIds.PLUGIN
+                        + ", or remove it from the configuration of " + LinkIds.PLUGIN + " while that plug-in runs"));
+    }
+
+    private boolean isConfigured(ClientRecord client) {
+        SessionKind kind = SessionKind.of(client.clientId());
+        if (kind instanceof SessionKind.LinkFeed) {
+            return client.isOnline() || client.hasSubscriptions();
+        }
+        Map<String, Grant> grants = services().registry().linkGrants();
+        return kind == SessionKind.Client.LINK_SESSION
+                && (grants == null
+                        ? client.subscriptionCount() > 0
+                        : grants.containsKey(GrantedQueue.nameOf(client.clientId())));
+    }
+
+    private SessionServices services() {
+        return context.services();
+    }
+
+    @Override
+    public void configure(Collection<Grant> grants, Set<String> disabledLinks) {
+        services()
+                .registry()
+                .setLinkGrants(grants.stream()
+                        .collect(Collectors.toUnmodifiableMap(
+                                grant -> grant.queue().name(), grant -> grant)));
+        feeds.suspendOnRetirement(
+                disabledLinks.stream().map(name -> LinkIds.PLUGIN + "/" + name).collect(Collectors.toSet()));
+        Runnable first = isStarted.getAndSet(true) ? () -> reviewAll(false) : this::tick;
+        feeds.begun().thenRunAsync(first, context.loop());
+    }
+
+    private void tick() {
+        context.loop().schedule(this::tick, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
+        reviewAll(true);
+    }
+
+    private void reviewAll(boolean mayEnd) {
+        states.read(state -> sessions(state, null))
+                .thenAccept(all -> all.forEach(each -> {
+                    Session session = local(each);
+                    if (session != null) {
+                        session.loop().execute(() -> review(session, mayEnd));
+                    }
+                }));
+    }
+
+    private void review(Session session, boolean mayEnd) {
+        if (!isResident(session)) {
+            return;
+        }
+        GrantedQueue queue = Objects.requireNonNull(session.outbound().feed().granted());
+        queue.review();
+        if (mayEnd && queue.isFinished()) {
+            // the epoch protects a connection that has claimed the session meanwhile
+            long now = context.env().currentTimeMillis();
+            services()
+                    .log()
+                    .submit(
+                            new Command.Terminated(services().node(), session.clientId(), session.epoch(), now),
+                            ReplyHandler.NONE);
+            return;
+        }
+        queue.adjustInterest(then -> states.read(state -> Views.subscriptions(state, session.clientId()))
+                .whenCompleteAsync((subscriptions, failure) -> then.accept(subscriptions), session.loop()));
+    }
+
+    private static boolean isResident(Session session) {
+        return !session.isEnded() && !session.residence().isRecovering();
+    }
+
+    /** The sessions of one link, or of all if the name is null. A link has several if its tenant has changed. */
+    private static List<Owned> sessions(BrokerState state, @Nullable String name) {
+        return state.linkSessions().stream()
+                .filter(id -> name == null || GrantedQueue.nameOf(id).equals(name))
+                .map(state::client)
+                .filter(Objects::nonNull)
+                .sorted(Comparator.comparing(ClientRecord::isOnline)
+                        .thenComparingLong(ClientRecord::timeMillis)
+                        .reversed())
+                .map(client -> new Owned(client.clientId(), client.owner().id()))
+                .toList();
+    }
+
+    private @Nullable Session local(Owned session) {
+        return session.node() == feeds.self() ? services().registry().get(session.clientId()) : null;
+    }
+
+    private static <T> CompletionStage<T> onLoop(Session session, Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, session.loop());
+    }
+
+    @Override
+    public CompletionStage<Optional<Status>> status(String name) {
+        return states.read(state -> sessions(state, name)).thenCompose(all -> {
+            if (all.isEmpty()) {
+                return CompletableFuture.completedFuture(Optional.empty());
+            }
+            Owned owned = all.get(0);
+            Session session = local(owned);
+            Function<Boolean, Optional<Status>> status = isHere -> Optional.of(new Status(
+                    owned.clientId(),
+                    owned.node(),
+                    Optional.ofNullable(isHere ? session : null)
+                            .map(here -> here.outbound().feed().view())));
+            return session == null
+                    ? CompletableFuture.completedFuture(status.apply(false))
+                    : onLoop(session, () -> status.apply(isResident(session)));
+        });
+    }
+
+    @Override
+    public CompletionStage<Long> purge(String name) {
+        CompletionStage<Long> none = CompletableFuture.completedFuture(0L);
+        return states.read(state -> sessions(state, name)).thenCompose(all -> all.stream()
+                .map(this::local)
+                .filter(Objects::nonNull)
+                .map(session -> onLoop(session, () -> purge(session)))
+                .reduce(none, (one, other) -> one.thenCombine(other, Long::sum)));
+    }
+
+    private static long purge(Session session) {
+        if (!isResident(session)) {
+            throw new IllegalStateException("the link's queue is moving between nodes; try again");
+        }
+        return session.outbound().feed().clear(0);
+    }
+}
