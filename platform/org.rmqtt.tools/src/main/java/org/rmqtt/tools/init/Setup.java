@@ -62,7 +62,7 @@ public record Setup(
     public static String canonical(String host) {
         try {
             return host.contains(":")
-                    ? InetAddress.getByName("[" + host + "]").getHostAddress()
+                    ? InetAddress.getAllByName("[" + host + "]")[0].getHostAddress()
                     : host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         } catch (UnknownHostException e) {
             return host;

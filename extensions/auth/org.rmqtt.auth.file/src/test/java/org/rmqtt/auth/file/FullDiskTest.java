@@ -79,7 +79,8 @@ class FullDiskTest {
     @Test
     void aRemovalTakesEffectWhileAnEarlierWriteHangs() throws Exception {
         FutureTask<Boolean> removal = new FutureTask<>(() -> auth.remove("pump"));
-        synchronized (auth) {
+        Object writeLock = auth;
+        synchronized (writeLock) {
             new Thread(removal).start();
             Await.until("the user is gone", () -> !auth.all().containsKey("pump"));
         }
