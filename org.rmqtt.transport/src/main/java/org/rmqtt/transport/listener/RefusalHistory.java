@@ -11,6 +11,7 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.RefusedClient;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.security.Network;
 
 /**
@@ -76,7 +77,16 @@ final class RefusalHistory {
     }
 
     void add(InetAddress address, @Nullable String clientId, @Nullable String username, String reason) {
-        add(new Key(address, name(clientId), name(username), sanitize(reason, MAX_REASON_CHARS)));
+        add(new Key(address, name(withoutLinkSuffix(clientId)), name(username), sanitize(reason, MAX_REASON_CHARS)));
+    }
+
+    /** A link's control connection has another client id at each attempt. */
+    private static @Nullable String withoutLinkSuffix(@Nullable String clientId) {
+        if (clientId == null || !clientId.startsWith(LinkIds.PREFIX)) {
+            return clientId;
+        }
+        int end = clientId.indexOf('/', LinkIds.PREFIX.length());
+        return end < 0 ? clientId : clientId.substring(0, end);
     }
 
     private static @Nullable String name(@Nullable String claimed) {

@@ -34,6 +34,16 @@ class RefusalHistoryTest {
     }
 
     @Test
+    void theConnectionsOfALinkShareARow() {
+        history.add(HOST, "$link/plant/1", null, "wrong secret");
+        history.add(HOST, "$link/plant/2", null, "wrong secret");
+        history.add(HOST, "$link/plant", null, "wrong secret");
+
+        assertThat(history.clients())
+                .containsExactly(new RefusedClient(HOST, "$link/plant", null, "wrong secret", 3, 1, 1));
+    }
+
+    @Test
     void aScannerEvictsItsOwnRows() throws Exception {
         history.add(HOST, "pump", "fleet", "wrong password");
         for (int i = 0; i < FLOOD; i++) {
