@@ -17,6 +17,17 @@ public interface LinkGate {
     /** Why a client may not connect; empty if it may. It is asked when gatekeepers are. */
     Optional<AuthDecision.Deny> refusal(ClientInfo client);
 
+    /**
+     * Checks the secret of a link that has one, before anything else is asked about its CONNECT. A client that it allows is asked about by
+     * no authenticator, and has no user name, attributes or rules.
+     *
+     * @param password null if the client has sent none
+     * @return {@link AuthDecision#UNKNOWN} if the authenticators decide
+     */
+    default AuthDecision checkSecret(ClientInfo client, byte[] password) {
+        return AuthDecision.UNKNOWN;
+    }
+
     /** The limits of an authenticated client, which take precedence over those of client limiters. */
     ClientLimits limits(ClientInfo client);
 

@@ -16,4 +16,13 @@ public interface Gatekeeper {
     default Optional<AuthDecision.Deny> barsAttempt(ClientInfo client) {
         return bars(client);
     }
+
+    /**
+     * Called in place of {@link #bars} for the client id of a link. Override it to leave out automatic bans, since a site may share its
+     * address with devices. Unless the link's own secret has authenticated the client, {@link #barsAttempt} is asked too; its ban then
+     * only limits the rate of failed logins.
+     */
+    default Optional<AuthDecision.Deny> barsLink(ClientInfo client) {
+        return bars(client);
+    }
 }

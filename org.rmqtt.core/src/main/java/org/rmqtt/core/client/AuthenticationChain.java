@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.security.AuthDecision;
@@ -67,7 +68,18 @@ final class AuthenticationChain {
 
     /** Why a gatekeeper keeps a client out, or null. */
     static Refusal barred(Hooks hooks, ClientInfo client) {
-        return barred(hooks, client, Gatekeeper::bars);
+        if (!LinkIds.isLink(client.clientId())) {
+            return barred(hooks, client, Gatekeeper::bars);
+        }
+        Refusal barred = linkBarred(hooks, client);
+        return barred != null
+                ? barred
+                : hooks.linkRefusal(client).map(Refusal::of).orElse(null);
+    }
+
+    /** The same without automatic bans, for a link. */
+    static Refusal linkBarred(Hooks hooks, ClientInfo client) {
+        return barred(hooks, client, Gatekeeper::barsLink);
     }
 
     /** The same for the first check of a CONNECT. */
@@ -87,7 +99,7 @@ final class AuthenticationChain {
                 return Refusal.of(deny.get());
             }
         }
-        return hooks.linkRefusal(client).map(Refusal::of).orElse(null);
+        return null;
     }
 
     /** The CONNECT that waits for the chain. */

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
@@ -256,6 +257,37 @@ final class Authorization {
         if (outside != null) {
             return outside;
         }
+        return link != null && request.action == Authorizer.Action.SUBSCRIBE && request.topic.equals("#")
+                ? decideAllTopics(request, onLater)
+                : decideByRules(request, onLater);
+    }
+
+    /**
+     * The default rules deny the filter {@code #}, but none of its topics. A link whose grant offers it gets it if they allow the two filters
+     * that together match the same topics.
+     */
+    private Permission decideAllTopics(Request request, Consumer<Permission> onLater) {
+        Request oneLevel = new Request(request.action, "+", request.qos, request.retain);
+        Request moreLevels = new Request(request.action, "+/+/#", request.qos, request.retain);
+        UnaryOperator<Permission> afterOneLevel = one -> one.allowed() ? decideByRules(moreLevels, onLater) : one;
+        return decideThen(
+                request,
+                whole -> whole.allowed() || !whole.isCertain() ? whole : decideThen(oneLevel, afterOneLevel, onLater),
+                onLater);
+    }
+
+    /** Continues with the answer, now or later. Both this and the continuation return null if their answer comes later. */
+    private Permission decideThen(Request request, UnaryOperator<Permission> next, Consumer<Permission> onLater) {
+        Permission now = decideByRules(request, later -> {
+            Permission permission = next.apply(later);
+            if (permission != null) {
+                onLater.accept(permission);
+            }
+        });
+        return now == null ? null : next.apply(now);
+    }
+
+    private Permission decideByRules(Request request, Consumer<Permission> onLater) {
         if (isOpen(request.action) && !isReserved(request.topic)) {
             return Permission.UNDISPUTED;
         }

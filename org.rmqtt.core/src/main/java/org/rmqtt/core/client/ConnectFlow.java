@@ -76,6 +76,9 @@ final class ConnectFlow {
     private boolean settled;
     private int willBytes;
 
+    /** Null unless the client id is that of a link. */
+    private LinkLogin linkLogin;
+
     /** Null unless other nodes wait with the session until this CONNECT is answered. */
     private Runnable fetched;
 
@@ -125,6 +128,13 @@ final class ConnectFlow {
                         services().hooks(), info, first.clientId().isEmpty());
         clientId = given.orElse(clientId);
         info = info.withClientId(clientId);
+        if (clientId.startsWith(LinkIds.PREFIX)) {
+            linkLogin =
+                    new LinkLogin(services().hooks(), client.nodeAccess().bannedLinkAttempts(), info, first.password());
+            info = linkLogin.client();
+            check = new ConnectCheck(
+                    first, info.connection().policy(), contexts.limits().maxWillBytes());
+        }
         client.context().clientEvents().connectReceived(info, connect);
         Refusal refusal = check.refusal();
         Refusal closure = contexts.limits().closure();
@@ -144,7 +154,9 @@ final class ConnectFlow {
                 && !services().retained().isAvailable()) {
             refusal = new Refusal(ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are disabled");
         } else if (refusal == null) {
-            refusal = AuthenticationChain.attemptBarred(services().hooks(), info);
+            refusal = linkLogin == null
+                    ? AuthenticationChain.attemptBarred(services().hooks(), info)
+                    : linkLogin.refusal(client.context().env().nanoTime());
         }
         if (refusal != null) {
             refuse(refusal);
@@ -203,7 +215,12 @@ final class ConnectFlow {
         }
         client.context().counters().add(Counter.AUTHENTICATE);
         String method = connect.properties().string(Property.AUTHENTICATION_METHOD);
-        if (method != null) {
+        AuthenticationChain.Outcome bySecret = linkLogin == null ? null : linkLogin.bySecret();
+        if (bySecret != null && method != null) {
+            refuse(new Refusal(ReasonCode.BAD_AUTHENTICATION_METHOD, "this link is authenticated by its secret"));
+        } else if (bySecret != null) {
+            authenticated(bySecret);
+        } else if (method != null) {
             // the client sets the pace of the exchange, so it holds no slot meanwhile
             slot.release();
             enhanced = EnhancedAuthFlow.forConnect(
@@ -228,6 +245,9 @@ final class ConnectFlow {
             return;
         }
         slot.onAuthenticated();
+        if (linkLogin != null) {
+            linkLogin.onAuthenticated();
+        }
         if (login.by() == null) {
             client.context().counters().add(Counter.AUTH_ANONYMOUS);
         }
@@ -243,7 +263,7 @@ final class ConnectFlow {
         if (!resolveTenant(login) || !applyLimits()) {
             return;
         }
-        if (Tenant.localView(info).clientId().startsWith(LinkIds.PREFIX)) {
+        if (linkLogin != null) {
             admitLink(() -> authorize(login, tenantsVersion));
         } else {
             authorize(login, tenantsVersion);
@@ -444,7 +464,9 @@ final class ConnectFlow {
             refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the session storage of this node is full or failing"));
             return;
         }
-        int max = connection.info().isInner() ? 0 : contexts.limits().maxSessions();
+        int max = connection.info().isInner() || linkLogin != null
+                ? 0
+                : contexts.limits().maxSessions();
         if (max > 0 && services.registry().size() >= max && services.registry().get(info.clientId()) == null) {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the node has reached its session limit: " + max));
             return;
@@ -498,6 +520,7 @@ final class ConnectFlow {
     private boolean isLargeOwner() {
         SpaceGuard space = client.memory().space();
         return !connection.info().isInner()
+                && linkLogin == null
                 && !contexts.limits().hasSession(info.clientId())
                 && (space.refuses(SpaceView.Store.STATE, () -> Owners.of(info))
                         || (will != null && space.refuses(SpaceView.Store.WILLS, () -> Owners.of(info))));

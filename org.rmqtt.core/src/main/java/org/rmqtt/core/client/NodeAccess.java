@@ -47,6 +47,7 @@ public final class NodeAccess implements AccessControl {
     private final Function<String, CompletionStage<List<RouteView>>> subscriptions;
     private final KeptVerdicts.Room room;
     private final AtomicInteger lines = new AtomicInteger();
+    private final BannedLinkAttempts bannedLinkAttempts = new BannedLinkAttempts();
 
     /** For the connections of these loops; the function gives the subscriptions of a client id. */
     public NodeAccess(
@@ -65,6 +66,10 @@ public final class NodeAccess implements AccessControl {
 
     Authorization authorization(SessionLoop loop, ClientInfo client) {
         return new Authorization(hooks, room, loop, client);
+    }
+
+    BannedLinkAttempts bannedLinkAttempts() {
+        return bannedLinkAttempts;
     }
 
     CompletionStage<List<RouteView>> subscriptions(String clientId) {

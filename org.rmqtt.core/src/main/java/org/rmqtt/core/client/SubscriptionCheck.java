@@ -99,10 +99,9 @@ final class SubscriptionCheck {
         return isCertain;
     }
 
-    /** Whether the rules allow all. Delivery never crosses the boundary of a tenant or a grant, so those beyond it do not count. */
+    /** Whether the rules allow all. One to a reserved topic does not count: delivery never crosses a tenant's boundary. */
     boolean allowsAll() {
-        return denied.values().stream()
-                .allMatch(each -> each.equals(Permission.RESERVED) || each.equals(LinkGuard.OUTSIDE_GRANT));
+        return denied.values().stream().allMatch(Permission.RESERVED::equals);
     }
 
     /** How many there were. */

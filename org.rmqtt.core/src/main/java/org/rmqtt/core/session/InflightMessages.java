@@ -312,6 +312,10 @@ public final class InflightMessages {
             return;
         }
         remove(inflight);
+        if (inflight.qos == QoS.EXACTLY_ONCE && session().kind().isSiteLink()) {
+            // the other side may have it, and would take the next message with this identifier for a repeat
+            outbound.connection().send(new PubRel(inflight.packetId));
+        }
         if (isWithheld && inflight.qos == QoS.AT_LEAST_ONCE) {
             SharedCopies.withheld(session(), inflight.message, inflight.qos, inflight.share);
         } else {

@@ -185,6 +185,16 @@ final class FaultyPlugin
     }
 
     @Override
+    public AuthDecision checkSecret(ClientInfo client, byte[] password) {
+        return at("LinkGate.checkSecret", AuthDecision.UNKNOWN);
+    }
+
+    @Override
+    public Optional<AuthDecision.Deny> barsLink(ClientInfo client) {
+        return at("Gatekeeper.barsLink", Optional.empty());
+    }
+
+    @Override
     public LinkConnection open(ClientInfo client, Connect connect) {
         return at("LinkGate.open", this);
     }

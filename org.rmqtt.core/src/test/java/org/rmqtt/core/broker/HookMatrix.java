@@ -110,6 +110,9 @@ final class HookMatrix {
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
             refuses("Gatekeeper.bars", HookScenarios::connect)
                     .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
+            refuses("Gatekeeper.barsLink", HookScenarios::connectAsLink)
+                    .invalid(null, Optional.of(new AuthDecision.Deny(SUCCESS, null))),
+            refuses("LinkGate.checkSecret", HookScenarios::connectAsLink).invalid(INVALID_DECISIONS.toArray()),
             refuses("LinkConnection.admit", HookScenarios::connectAsLink)
                     .invalid((Object) null)
                     .async(stage -> stage, INVALID_DECISIONS),

@@ -16,6 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -167,10 +168,19 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
 
     @Override
     public Optional<AuthDecision.Deny> bars(ClientInfo client) {
+        return refusal(() -> table.bars(client, System.currentTimeMillis()));
+    }
+
+    @Override
+    public Optional<AuthDecision.Deny> barsLink(ClientInfo client) {
+        return refusal(() -> table.barsManually(client, System.currentTimeMillis()));
+    }
+
+    private Optional<AuthDecision.Deny> refusal(BooleanSupplier isBanned) {
         if (!isRead) {
             return Optional.of((AuthDecision.Deny) AuthDecision.UNAVAILABLE);
         }
-        if (!table.bars(client, System.currentTimeMillis())) {
+        if (!isBanned.getAsBoolean()) {
             return Optional.empty();
         }
         refused.increment();

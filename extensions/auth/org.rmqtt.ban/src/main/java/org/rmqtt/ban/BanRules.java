@@ -9,9 +9,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.rmqtt.api.access.Ban;
+import org.rmqtt.api.access.FlappingBans;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Network;
@@ -22,6 +24,9 @@ final class BanRules implements BrokerListener {
     private static final int MAX_BYTES = 4 << 20;
 
     private static final int BYTES_OF_ONE = 128;
+
+    /** What the reasons of its bans begin with. */
+    private static final List<String> REASONS = List.of("failed_logins = ", "connects = ", "flapping = ");
 
     private final List<Network> exempt;
     private final long banMillis;
@@ -46,6 +51,11 @@ final class BanRules implements BrokerListener {
         flapping = new Rule("flapping", config.flapping(), Ban.Kind.CLIENTID, BrokerEvent.ClientConnected.class);
     }
 
+    /** Whether one of these rules or {@code rmqtt-flapping} has made a ban. */
+    static boolean isAutomatic(Ban ban) {
+        return ban.reason().startsWith(FlappingBans.REASON) || REASONS.stream().anyMatch(ban.reason()::startsWith);
+    }
+
     /** The types of events that it needs. */
     String[] types() {
         return Stream.of(failedLogins, connects, flapping)
@@ -61,7 +71,9 @@ final class BanRules implements BrokerListener {
             return;
         }
         if (event instanceof BrokerEvent.ClientConnected) {
-            flapping.count(client, event.timeMillis());
+            if (!LinkIds.isLink(client.clientId())) {
+                flapping.count(client, event.timeMillis());
+            }
         } else if (!(event instanceof BrokerEvent.ConnectRefused refused)) {
             connects.count(client, event.timeMillis());
         } else if (refused.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD

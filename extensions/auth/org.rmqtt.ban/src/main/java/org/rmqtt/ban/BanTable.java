@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.rmqtt.api.access.Ban;
 import org.rmqtt.api.access.FlappingBans;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Network;
 
@@ -46,9 +47,16 @@ final class BanTable {
         return matches(client, ban -> ban.untilMillis() > nowMillis);
     }
 
+    /** Whether an operator has banned a client. */
+    boolean barsManually(ClientInfo client, long nowMillis) {
+        return matches(client, ban -> ban.untilMillis() > nowMillis && !BanRules.isAutomatic(ban));
+    }
+
     /** Whether a ban also closes the connection that a client has. */
     boolean disconnects(ClientInfo client, long nowMillis) {
-        return matches(client, ban -> ban.untilMillis() > nowMillis && disconnects(ban));
+        return LinkIds.isLink(client.clientId())
+                ? barsManually(client, nowMillis)
+                : matches(client, ban -> ban.untilMillis() > nowMillis && disconnects(ban));
     }
 
     static boolean disconnects(Ban ban) {

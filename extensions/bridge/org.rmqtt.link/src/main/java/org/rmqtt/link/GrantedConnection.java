@@ -4,16 +4,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
@@ -34,29 +31,31 @@ final class GrantedConnection implements LinkConnection {
             Interception.refuse(ReasonCode.TOPIC_NAME_INVALID, "the topic is too long with the grant's prefix");
 
     private final TopicMapping mapping;
-    private final FilterSet in;
-    private final FilterSet out;
+    private final ActiveGrant grant;
+    private final GrantScope in;
+    private final GrantScope out;
     private final LinkStage[] stages;
-    private final Supplier<String> revocation;
-    private final Runnable onWithheld;
+    private final boolean isControl;
     private final boolean hasWill;
+    private volatile String ownRevocation = "";
 
-    /**
-     * For one connection.
-     *
-     * @param revocation gives the reason why it must end, or an empty string
-     * @param onWithheld counts a message that is outside the grant
-     */
-    GrantedConnection(LinkPeer peer, List<LinkStage> stages, Supplier<String> revocation, Runnable onWithheld) {
+    GrantedConnection(LinkPeer peer, ActiveGrant grant, List<LinkStage> stages) {
         this.mapping = peer.mapping();
-        this.in =
-                peer.isControl() ? FilterSet.EMPTY : new FilterSet(peer.grant().texts("in"));
-        this.out =
-                peer.isControl() ? FilterSet.EMPTY : new FilterSet(peer.grant().texts("out"));
+        this.grant = grant;
+        this.isControl = peer.isControl();
+        this.in = isControl ? GrantScope.EMPTY : grant.in();
+        this.out = isControl ? GrantScope.EMPTY : grant.out();
         this.stages = stages.toArray(LinkStage[]::new);
-        this.revocation = revocation;
-        this.onWithheld = onWithheld;
         this.hasWill = peer.connect().will() != null;
+    }
+
+    /** Ends this connection only. Any thread. */
+    void revoke(String reason) {
+        ownRevocation = reason;
+    }
+
+    private String revocationReason() {
+        return ownRevocation.isEmpty() ? grant.revocation() : ownRevocation;
     }
 
     @Override
@@ -75,7 +74,7 @@ final class GrantedConnection implements LinkConnection {
 
     @Override
     public Optional<AuthDecision.Deny> revocation() {
-        String reason = revocation.get();
+        String reason = revocationReason();
         return reason.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, reason));
@@ -83,12 +82,15 @@ final class GrantedConnection implements LinkConnection {
 
     /** Null unless the connection is revoked, and the core has yet to close it. */
     private @Nullable Interception disconnect() {
-        String reason = revocation.get();
+        String reason = revocationReason();
         return reason.isEmpty() ? null : new Interception.Refuse(ReasonCode.ADMINISTRATIVE_ACTION, reason, true);
     }
 
     @Override
     public void onConnected() {
+        if (isControl) {
+            grant.addControl(this);
+        }
         for (LinkStage stage : stages) {
             stage.onConnected();
         }
@@ -96,6 +98,9 @@ final class GrantedConnection implements LinkConnection {
 
     @Override
     public void onClosed() {
+        if (isControl) {
+            grant.removeControl(this);
+        }
         for (LinkStage stage : stages) {
             stage.onClosed();
         }
@@ -108,8 +113,8 @@ final class GrantedConnection implements LinkConnection {
             return disconnect;
         }
         boolean isOwn = message.topic().startsWith(LinkIds.PREFIX);
-        if (!isOwn && !in.covers(message.topic())) {
-            onWithheld.run();
+        if (!isOwn && !in.matches("", message.topic())) {
+            grant.withheld().increment();
             return NOT_IN;
         }
         Message current = isOwn ? message : mapping.siteToLocal(message);
@@ -135,8 +140,8 @@ final class GrantedConnection implements LinkConnection {
         if (disconnect != null) {
             return disconnect;
         }
-        if (isOwn ? !isFromPlugin(message.origin()) : !covers(out, message.topic())) {
-            onWithheld.run();
+        if (isOwn ? !isFromPlugin(message.origin()) : !out.matches(mapping.prefix(), message.topic())) {
+            grant.withheld().increment();
             return NOT_OUT;
         }
         Message current = message;
@@ -159,12 +164,6 @@ final class GrantedConnection implements LinkConnection {
     @SuppressWarnings("ReferenceEquality")
     private static Interception result(Message before, Message after) {
         return before == after ? Interception.PROCEED : Interception.replace(after);
-    }
-
-    /** The prefix does not let a site use the link's own topics. */
-    private boolean covers(FilterSet filters, String localTopic) {
-        String topic = mapping.localToSite(localTopic);
-        return topic != null && !topic.startsWith(LinkIds.PREFIX) && filters.covers(topic);
     }
 
     @Override
@@ -190,12 +189,9 @@ final class GrantedConnection implements LinkConnection {
     @Override
     public boolean permits(Authorizer.Action action, String topic) {
         if (action == Authorizer.Action.PUBLISH) {
-            return covers(in, topic);
+            return in.matches(mapping.prefix(), topic);
         }
         String filter = mapping.localToSite(topic);
-        return filter != null
-                && (out.covers(filter)
-                        || out.filters().stream()
-                                .anyMatch(each -> Topics.common(each, filter).isPresent()));
+        return filter != null && out.overlaps(filter);
     }
 }

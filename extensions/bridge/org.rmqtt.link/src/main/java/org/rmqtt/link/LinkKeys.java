@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -249,7 +250,16 @@ public final class LinkKeys {
                     link.require("in", "out").ifPresent(findings::add);
                 }
             }
+            Set<String> hashes = new HashSet<>();
             for (Table grant : enabled(settings, "grants")) {
+                if (grant.has("secret_hash")
+                        && !hashes.add(grant.text("secret_hash").toLowerCase(Locale.ROOT))) {
+                    findings.add(
+                            Finding.invalid(
+                                    grant.path() + "secret_hash",
+                                    grant.path()
+                                            + "secret_hash: another grant has the same secret, so each site could open both links; generate one for each"));
+                }
                 grant.require("username", "secret_hash").ifPresent(findings::add);
                 if (grant.has("username") && grant.has("secret_hash")) {
                     findings.add(Finding.invalid(
@@ -263,13 +273,15 @@ public final class LinkKeys {
         @Override
         public List<Finding> checkStart(Table settings, Map<String, Object> node) {
             String plugins = Arrays.deepToString(new Object[] {node.get("plugins.default_startups")});
-            return enabled(settings, "grants").isEmpty() || plugins.contains("rmqtt-auth-")
-                    ? List.of()
-                    : List.of(
-                            new Finding(
-                                    "grants.0",
+            return enabled(settings, "grants").stream()
+                    .filter(grant -> grant.has("username") && !plugins.contains("rmqtt-auth-"))
+                    .limit(1)
+                    .map(
+                            grant -> new Finding(
+                                    grant.path() + "username",
                                     Finding.Kind.WARNING,
-                                    "no rmqtt-auth plug-in is started: unless user names come from client certificates, any client can claim the user name of a grant"));
+                                    "no rmqtt-auth plug-in is started: unless user names come from client certificates, any client can claim the user name of a grant; use secret_hash instead"))
+                    .toList();
         }
 
         @Override

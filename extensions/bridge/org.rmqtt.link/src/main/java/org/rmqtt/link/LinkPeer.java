@@ -19,7 +19,7 @@ record LinkPeer(ClientInfo client, Connect connect, Table grant) {
     }
 
     boolean isControl() {
-        return Grants.isControl(Tenant.localView(client).clientId());
+        return GrantGate.isControl(Tenant.localView(client).clientId());
     }
 
     /** The mounted client id of the link's data connection. */

@@ -53,6 +53,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     private static final KeySchema SCHEMA = KeySchema.of(LinkKeys.Config.class);
     private static final long UPDATE_MILLIS = 100;
     private static final long CHECK_MILLIS = 1000;
+    private static final long REPORT_MILLIS = 10_000;
     private static final long STOP_SECONDS = 5;
 
     private volatile Table settings = SCHEMA.read(Map.of()).usable();
@@ -88,6 +89,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
                 () -> filters.update(System.nanoTime(), settings.number("max_filters")));
         repeat(context.thread(), UPDATE_MILLIS, grants::checkNode);
         repeat(context.thread(), CHECK_MILLIS, grants::check);
+        repeat(context.thread(), REPORT_MILLIS, grants.gate()::reportWithheld);
     }
 
     private static ScheduledExecutorService thread(String name) {
@@ -171,17 +173,22 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
 
     @Override
     public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
-        return parts.grants.refusal(client);
+        return parts.grants.gate().refusal(client);
+    }
+
+    @Override
+    public AuthDecision checkSecret(ClientInfo client, byte[] password) {
+        return parts.grants.gate().checkSecret(client, password);
     }
 
     @Override
     public ClientLimits limits(ClientInfo client) {
-        return parts.grants.limits(client);
+        return parts.grants.gate().limits(client);
     }
 
     @Override
     public LinkConnection open(ClientInfo client, Connect connect) {
-        return parts.grants.open(client, connect);
+        return parts.grants.gate().open(client, connect);
     }
 
     @Override

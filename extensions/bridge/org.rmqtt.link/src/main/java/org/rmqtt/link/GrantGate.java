@@ -1,0 +1,167 @@
+package org.rmqtt.link;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.link.LinkConnection;
+import org.rmqtt.api.link.LinkGate;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.Connect;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
+import org.rmqtt.api.tenant.Tenant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides who may connect as a link, and revokes the connections of a grant that changes. Thread-safe. */
+final class GrantGate implements LinkGate {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GrantGate.class);
+
+    private static final String CHANGED = "its grant has changed";
+    private static final Duration MIN_SESSION_EXPIRY = Duration.ofDays(1);
+
+    private static final AuthDecision.Deny NO_GRANT = new AuthDecision.Deny(
+            ReasonCode.NOT_AUTHORIZED,
+            "rmqtt-link has no grant with this link name and user name; compare name and username of the link with an enabled grant");
+    private static final AuthDecision.Deny WRONG_SECRET = new AuthDecision.Deny(
+            ReasonCode.BAD_USER_NAME_OR_PASSWORD,
+            "the link's password does not match secret_hash of its grant; set password to the secret that was generated with the grant");
+
+    /** The grant has changed while the client was being authenticated. */
+    private static final LinkConnection OUTDATED = new LinkConnection() {
+        @Override
+        public CompletionStage<AuthDecision> admit() {
+            return CompletableFuture.completedFuture(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, CHANGED));
+        }
+    };
+
+    /** A control connection's session ends with it. */
+    private static final ClientLimits CONTROL_LIMITS = ClientLimits.NONE
+            .withMaxQueueMessages(Announcement.MAX_QUEUED)
+            .withSessionExpiry(Duration.ZERO)
+            .withMaxSessionExpiry(Duration.ofSeconds(1));
+
+    private final Function<LinkPeer, List<LinkStage>> stages;
+    private volatile Map<String, ActiveGrant> grants = Map.of();
+    private volatile String obstacle = "";
+
+    GrantGate(Function<LinkPeer, List<LinkStage>> stages) {
+        this.stages = stages;
+    }
+
+    /** Replaces the grants. Those that have changed or are gone pass no more messages when this returns. */
+    synchronized void configure(List<Table> tables) {
+        Map<String, ActiveGrant> before = grants;
+        Map<String, ActiveGrant> next = new HashMap<>();
+        for (Table table : tables) {
+            ActiveGrant old = before.get(table.text("name"));
+            boolean isSame = old != null && old.settings().equalsBut(table, Set.of());
+            next.put(table.text("name"), old != null && isSame ? old : new ActiveGrant(table, old));
+        }
+        grants = next;
+        before.forEach((name, old) -> {
+            ActiveGrant successor = next.get(name);
+            if (successor == null) {
+                old.revoke("its grant was removed");
+            } else if (!successor.equals(old)) {
+                old.revoke(successor.settings().flag("paused") ? Grants.PAUSED : CHANGED);
+            }
+        });
+    }
+
+    /** Sets why this node refuses all links; empty if it does not. */
+    void setObstacle(String reason) {
+        obstacle = reason;
+    }
+
+    /** The grant that a local client id belongs to. */
+    private @Nullable ActiveGrant grantOf(ClientInfo client) {
+        return grants.get(nameOf(client.clientId()));
+    }
+
+    /** The link that a local client id belongs to; empty for an ordinary client. */
+    static String nameOf(String clientId) {
+        return clientId.startsWith(LinkIds.PREFIX)
+                ? clientId.substring(LinkIds.PREFIX.length()).split("/", 2)[0]
+                : "";
+    }
+
+    static boolean isControl(String localClientId) {
+        return localClientId.indexOf('/', LinkIds.PREFIX.length()) >= 0;
+    }
+
+    @Override
+    public AuthDecision checkSecret(ClientInfo client, byte @Nullable [] password) {
+        ActiveGrant grant = grantOf(client);
+        if (grant == null || !grant.hasSecret()) {
+            return AuthDecision.UNKNOWN;
+        }
+        return grant.isSecret(password) ? AuthDecision.ALLOW : WRONG_SECRET;
+    }
+
+    @Override
+    public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
+        ActiveGrant grant = grantOf(client);
+        if (grant == null || !(grant.hasSecret() || grant.isUser(client.username()))) {
+            return Optional.of(NO_GRANT);
+        }
+        String reason = grant.settings().flag("paused") ? Grants.PAUSED : obstacle;
+        return reason.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, reason));
+    }
+
+    @Override
+    public ClientLimits limits(ClientInfo client) {
+        ActiveGrant active = grantOf(client);
+        if (active == null) {
+            return ClientLimits.NONE;
+        }
+        if (isControl(client.clientId())) {
+            return CONTROL_LIMITS;
+        }
+        Table grant = active.settings();
+        Duration maxAge = grant.duration("queue.max_age");
+        return ClientLimits.NONE
+                .withMaxQueueMessages(grant.number("queue.max_messages"))
+                .withMaxInflight(grant.number("max_inflight"))
+                .withMaxSubscriptions(0)
+                .withMessageExpiry(maxAge)
+                .withMaxSessionExpiry(maxAge.compareTo(MIN_SESSION_EXPIRY) > 0 ? maxAge : MIN_SESSION_EXPIRY);
+    }
+
+    /** Checks the credentials again, against the version of the grant that the connection gets. */
+    @Override
+    public LinkConnection open(ClientInfo client, Connect connect) {
+        ActiveGrant grant = grantOf(Tenant.localView(client));
+        if (grant == null
+                || grant.settings().flag("paused")
+                || !(grant.isUser(client.username())
+                        || (client.username() == null && grant.isSecret(connect.password())))) {
+            return OUTDATED;
+        }
+        LinkPeer peer = new LinkPeer(client, connect, grant.settings());
+        return new GrantedConnection(peer, grant, stages.apply(peer));
+    }
+
+    /** Logs what has been withheld since the last call. */
+    void reportWithheld() {
+        grants.forEach((name, grant) -> {
+            long count = grant.withheld().sumThenReset();
+            if (count > 0) {
+                LOG.warn("Link {} dropped {} messages that are outside in or out of its grant", name, count);
+            }
+        });
+    }
+}
