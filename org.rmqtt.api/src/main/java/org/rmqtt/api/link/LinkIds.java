@@ -33,6 +33,11 @@ public final class LinkIds {
                 && clientId.indexOf('/', clientId.indexOf(PREFIX) + PREFIX.length()) < 0;
     }
 
+    /** The name of the link that a {@linkplain #isDataSession session} with this mounted client id belongs to. */
+    public static String nameOfSession(String clientId) {
+        return clientId.substring(clientId.lastIndexOf('/') + 1);
+    }
+
     /** Whether a message has arrived over a link. */
     public static boolean hasCrossed(Origin origin) {
         return origin.clientId() != null && isSession(origin.clientId());

@@ -71,7 +71,7 @@ public final class NodeLinkQueues implements LinkQueues {
         return kind == SessionKind.Client.LINK_SESSION
                 && (grants == null
                         ? client.subscriptionCount() > 0
-                        : grants.containsKey(GrantedQueue.nameOf(client.clientId())));
+                        : grants.containsKey(LinkIds.nameOfSession(client.clientId())));
     }
 
     private SessionServices services() {
@@ -97,7 +97,7 @@ public final class NodeLinkQueues implements LinkQueues {
     }
 
     private void reviewAll(boolean mayEnd) {
-        states.read(state -> sessions(state, null))
+        states.read(state -> sessions(state, state.linkSessions()))
                 .thenAccept(all -> all.forEach(each -> {
                     Session session = local(each);
                     if (session != null) {
@@ -130,10 +130,9 @@ public final class NodeLinkQueues implements LinkQueues {
         return !session.isEnded() && !session.residence().isRecovering();
     }
 
-    /** The sessions of one link, or of all if the name is null. A link has several if its tenant has changed. */
-    private static List<Owned> sessions(BrokerState state, @Nullable String name) {
-        return state.linkSessions().stream()
-                .filter(id -> name == null || GrantedQueue.nameOf(id).equals(name))
+    /** The one that was connected last comes first. */
+    private static List<Owned> sessions(BrokerState state, List<String> clientIds) {
+        return clientIds.stream()
                 .map(state::client)
                 .filter(Objects::nonNull)
                 .sorted(Comparator.comparing(ClientRecord::isOnline)
@@ -153,7 +152,7 @@ public final class NodeLinkQueues implements LinkQueues {
 
     @Override
     public CompletionStage<Optional<Status>> status(String name) {
-        return states.read(state -> sessions(state, name)).thenCompose(all -> {
+        return states.read(state -> sessions(state, state.linkSessions(name))).thenCompose(all -> {
             if (all.isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
@@ -173,7 +172,7 @@ public final class NodeLinkQueues implements LinkQueues {
     @Override
     public CompletionStage<Long> purge(String name) {
         CompletionStage<Long> none = CompletableFuture.completedFuture(0L);
-        return states.read(state -> sessions(state, name)).thenCompose(all -> all.stream()
+        return states.read(state -> sessions(state, state.linkSessions(name))).thenCompose(all -> all.stream()
                 .map(this::local)
                 .filter(Objects::nonNull)
                 .map(session -> onLoop(session, () -> purge(session)))

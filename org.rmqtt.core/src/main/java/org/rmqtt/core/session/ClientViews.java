@@ -35,11 +35,17 @@ final class ClientViews {
                 history.connectedMillis(),
                 connection == null ? history.disconnectedMillis() : 0,
                 connection == null ? history.disconnectedReason() : null,
-                session.subscriptions() - session.rewrites(),
+                subscriptions(session),
                 outbound.queued(),
                 outbound.maxQueued(),
                 outbound.inflight(),
                 connection == null ? 0 : client.connection().policy().delivery().maxInflight());
+    }
+
+    /** A link's session has notes that only the shared state counts. */
+    private static int subscriptions(Session session) {
+        ClientRecord record = session.kind().isSiteLink() ? session.record() : null;
+        return record == null ? session.subscriptions() - session.rewrites() : record.subscriptionCount();
     }
 
     /** After a restart or a move, only the shared state knows the client. */

@@ -53,15 +53,10 @@ public final class GrantedQueue {
         this.client = new ClientQueuePolicy(session);
     }
 
-    /** The name of the link that a session with this mounted id belongs to. */
-    public static String nameOf(String clientId) {
-        return clientId.substring(clientId.lastIndexOf(LinkIds.PREFIX) + LinkIds.PREFIX.length());
-    }
-
     /** Takes the limits from this node's grants; returns whether they have changed. */
     boolean readGrant() {
         Map<String, LinkQueues.Grant> grants = services().registry().linkGrants();
-        LinkQueues.Grant next = grants == null ? null : grants.get(nameOf(session.clientId()));
+        LinkQueues.Grant next = grants == null ? null : grants.get(LinkIds.nameOfSession(session.clientId()));
         isRetired = grants != null && next == null;
         if (next == null || next.equals(grant)) {
             return false;

@@ -322,7 +322,12 @@ public final class BrokerState {
 
     /** The client ids of the sessions of accepted site links. Call it while nothing is applied. */
     public List<String> linkSessions() {
-        return List.copyOf(data.linkSessions);
+        return data.linkSessions.values().stream().flatMap(Set::stream).toList();
+    }
+
+    /** Those of one link. */
+    public List<String> linkSessions(String name) {
+        return List.copyOf(data.linkSessions.getOrDefault(name, Set.of()));
     }
 
     /** All clients, in no order. */

@@ -1,6 +1,7 @@
 package org.rmqtt.state;
 
 import java.util.function.Function;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply.Reason;
@@ -249,7 +250,12 @@ final class ClientRules {
         client.online = false;
         data.clients.remove(client.clientId());
         data.nodeFeeds.remove(client.clientId());
-        data.linkSessions.remove(client.clientId());
+        if (LinkIds.isDataSession(client.clientId())) {
+            data.linkSessions.computeIfPresent(LinkIds.nameOfSession(client.clientId()), (name, ids) -> {
+                ids.remove(client.clientId());
+                return ids.isEmpty() ? null : ids;
+            });
+        }
         data.copies.change(client.inbox, null);
         data.observer().removed(client, why);
     }

@@ -25,8 +25,8 @@ final class StateData {
     /** The ids of the clients that are the queue of a feed on one node. */
     final Set<String> nodeFeeds = new TreeSet<>();
 
-    /** The ids of the sessions of accepted site links. */
-    final Set<String> linkSessions = new TreeSet<>();
+    /** The ids of the sessions of accepted site links, by link name. A link has several if its tenant has changed. */
+    final Map<String, Set<String>> linkSessions = new TreeMap<>();
 
     final Obligations obligations = new Obligations(this);
     final SubscriptionBook subscriptions = new SubscriptionBook(this);
@@ -128,7 +128,9 @@ final class StateData {
         if (InnerIds.nodeOfFeed(clientId) > 0) {
             nodeFeeds.add(clientId);
         } else if (LinkIds.isDataSession(clientId)) {
-            linkSessions.add(clientId);
+            linkSessions
+                    .computeIfAbsent(LinkIds.nameOfSession(clientId), name -> new TreeSet<>())
+                    .add(clientId);
         }
         return client;
     }

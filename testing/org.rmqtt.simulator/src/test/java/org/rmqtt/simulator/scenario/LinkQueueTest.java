@@ -198,6 +198,14 @@ class LinkQueueTest extends ClusterScenario {
         expect(site, "m1", "m3");
     }
 
+    /** The site compares this count with its own, to notice a revoked subscription. */
+    @Test
+    void theNoteOfAPrefixIsNotCountedAsASubscription() {
+        startOutage(1, grant(100, "a/#"));
+        configure(grant(100, "p/a/#"), "p/");
+        assertThat(await(runtime(1).client(ID)).orElseThrow().subscriptions()).isEqualTo(1);
+    }
+
     @Test
     void theQueueOfARemovedGrantAcceptsNothingAndEndsWithItsLastMessage() {
         startOutage(1, limits("site", 100, Duration.ofSeconds(30), WhenFull.DROP_OLDEST, "a/#"));
