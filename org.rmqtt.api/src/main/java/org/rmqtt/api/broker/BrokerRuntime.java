@@ -16,6 +16,7 @@ import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.link.LinkQueues;
+import org.rmqtt.api.link.RetainedState;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -75,6 +76,9 @@ public interface BrokerRuntime {
 
     /** The queues of site links. */
     LinkQueues linkQueues();
+
+    /** The retained messages, as links between sites compare them. */
+    RetainedState retainedState();
 
     /** What a queue plug-in builds on. */
     WorkQueues workQueues();

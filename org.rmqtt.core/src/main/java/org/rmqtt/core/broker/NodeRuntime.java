@@ -35,6 +35,7 @@ import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.link.LinkQueues;
+import org.rmqtt.api.link.RetainedState;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -197,6 +198,11 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public LinkQueues linkQueues() {
         return broker.linkQueues();
+    }
+
+    @Override
+    public RetainedState retainedState() {
+        return new NodeRetainedState(broker, this);
     }
 
     @Override

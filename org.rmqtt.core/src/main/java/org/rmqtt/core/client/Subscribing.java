@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -174,9 +175,21 @@ public final class Subscribing {
     /** Retained messages for a new subscription, MQTT 5.0 section 3.3.1.3; none for a shared one [MQTT5-4.8.2]. */
     private static void replayRetained(Session session, Command.Filter filter) {
         SessionServices services = session.context().services();
+        if (session.kind().isSiteLink()
+                && services.retained()
+                        .linkedEntries()
+                        .takesOver(queueName(session), filter.filter().filter())) {
+            return;
+        }
         if (services.retained().count() == 0 || !services.retained().isAvailable()) {
             return;
         }
         session.outbound().replay(RetainedReplay.of(session, filter.filter().filter(), filter.options()));
+    }
+
+    /** The client id of a link's session, or the name of its feed. */
+    private static String queueName(Session session) {
+        String id = session.clientId();
+        return session.kind().isInternal() ? id.substring(id.indexOf(LinkIds.PLUGIN)) : id;
     }
 }

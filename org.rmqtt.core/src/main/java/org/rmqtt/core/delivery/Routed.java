@@ -18,6 +18,11 @@ public sealed interface Routed permits Routed.Outcome, Ticket {
         return List.of();
     }
 
+    /** For a message that no subscriber needs, which is not one that nobody subscribes to. The ticket is open, or null. */
+    static Routed withheld(Ticket ticket) {
+        return Outcome.of(true, ticket, List.of());
+    }
+
     /** A result that is no ticket. */
     final class Outcome implements Routed {
         private static final Routed DELIVERED = new Outcome(true, null, List.of());

@@ -22,6 +22,7 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.link.FilterSet;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.QoS;
@@ -267,7 +268,9 @@ class FeedConnection extends InnerConnection {
     }
 
     static Message forReader(Message message) {
-        return DirectTopics.isAppended(message.topic()) ? message.withTopic(Feed.APPENDED) : message;
+        return DirectTopics.isAppended(message.topic())
+                ? message.withTopic(Feed.APPENDED)
+                : LinkIds.PLUGIN.equals(message.origin().clientId()) ? DirectTopics.shown(message) : message;
     }
 
     Feed.Queue queue() {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -164,6 +165,11 @@ public final class Feeds {
     /** One of the loops, by any number that is not negative. */
     public SessionLoop someLoop(long number) {
         return loops.get((int) (number % loops.size()));
+    }
+
+    /** The client id of the queue to which messages for an open feed are appended; any thread. */
+    public Optional<String> appendTarget(String name) {
+        return Optional.ofNullable(open.get(name)).flatMap(NodeFeed::appendTarget);
     }
 
     /** See {@code BrokerRuntime}. */

@@ -72,7 +72,11 @@ public final class RetainedJournal {
 
         /** The same for the record of a deletion. */
         public void add(long record, KeptTombstoneProto proto) {
-            Tombstone tombstone = new Tombstone(proto.getTopic(), proto.getVersionTime(), proto.getVersionNode());
+            Tombstone tombstone = new Tombstone(
+                    proto.getTopic(),
+                    proto.getVersionTime(),
+                    proto.getVersionNode(),
+                    RetainedReplica.Deletion.of(proto.getDeletedMillis(), proto.getLink()));
             tombstone.record = record;
             supersede(tombstone.topic);
             deletions.put(tombstone.topic, tombstone);

@@ -45,6 +45,8 @@ public final class RetainedMessages {
     private final RetainedJournal journal;
     private final RetainStoreMirror mirror;
     private final RetainedReplica replica;
+    private final LinkedEntries linkedEntries;
+    private final LinkedWrites linkedWrites;
     private volatile boolean available = true;
 
     /** None yet; they take from a budget. */
@@ -63,6 +65,8 @@ public final class RetainedMessages {
         this.mirror = new RetainStoreMirror(lock, trie, payloads, table, reader, incidents);
         this.replica =
                 new RetainedReplica(lock, env, trie, tombstones, versions, withheld, table, limits, mirror, incidents);
+        this.linkedEntries = new LinkedEntries(lock, env, trie, tombstones, reader, table.silentChanges());
+        this.linkedWrites = new LinkedWrites(lock, env, table, limits, mirror, incidents, linkedEntries);
     }
 
     /** What became of a retained PUBLISH. */
@@ -102,6 +106,16 @@ public final class RetainedMessages {
         return replica;
     }
 
+    /** What links between sites compare. */
+    public LinkedEntries linkedEntries() {
+        return linkedEntries;
+    }
+
+    /** Applies what links between sites bring. */
+    public LinkedWrites linkedWrites() {
+        return linkedWrites;
+    }
+
     /** Moves the messages to an index of another service, while they are read and written. Not for a loop; one call at a time. */
     public void reindex(TopicIndexes indexes) {
         trie.reindex(indexes, lock);
@@ -123,6 +137,13 @@ public final class RetainedMessages {
         available = isAvailable;
     }
 
+    /** Whether this node has refused no message of another node. */
+    public boolean isComplete() {
+        synchronized (lock) {
+            return withheld.isEmpty();
+        }
+    }
+
     /** Whether messages are retained, and given to new subscribers. */
     public boolean isAvailable() {
         return available;
@@ -137,7 +158,8 @@ public final class RetainedMessages {
             return Outcome.UNAVAILABLE;
         }
         if (message.payload().length == 0) {
-            remove(message.topic());
+            // only a message that is routed has a number
+            remove(message.topic(), linkedWrites.deletionOf(message), message.number() == 0);
             return Outcome.REMOVED;
         }
         Message kept = withLifetime(message, limits.ttlSeconds());
@@ -153,7 +175,7 @@ public final class RetainedMessages {
     /** Reports a message that is delivered but not retained, and removes the outdated one that it was to replace. */
     public void refuse(Message message, RetainRefusal refusal) {
         if (trie.slot(message.topic()) != null) {
-            remove(message.topic());
+            remove(message.topic(), null, true);
         }
         incidents.refused(refusal, message);
     }
@@ -191,9 +213,13 @@ public final class RetainedMessages {
         }
     }
 
-    private void remove(String topic) {
+    private void remove(String topic, RetainedReplica.Deletion deletion, boolean isSilent) {
         synchronized (lock) {
-            table.remove(topic);
+            if (isSilent) {
+                table.removeSilently(topic, deletion);
+            } else {
+                table.remove(topic, deletion);
+            }
         }
         // the store may have one that there was no room for here
         mirror.remove(topic);
@@ -256,7 +282,7 @@ public final class RetainedMessages {
         synchronized (lock) {
             payloads.trim();
             withheld.removeExpired(nowMillis);
-            tombstones.removeBefore(RetainedVersions.timeOf(nowMillis - RetainedVersions.TOMBSTONE_MILLIS));
+            tombstones.removeExpired(nowMillis);
             if (withheld.lacksSpace() && payloads.admits(budget.limit() / RETRY_DIVISOR) && !payloads.isUnwritable()) {
                 table.retryWithheld();
             }

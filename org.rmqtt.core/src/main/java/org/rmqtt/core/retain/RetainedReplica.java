@@ -73,8 +73,28 @@ public final class RetainedReplica {
      * @param message the message, or null if it was removed
      * @param versionTime the hybrid time of the change
      * @param versionNode the node that made it
+     * @param deletion null unless it is a removal that links compare
      */
-    public record Copy(String topic, @Nullable Message message, long versionTime, long versionNode) {}
+    public record Copy(
+            String topic, @Nullable Message message, long versionTime, long versionNode, @Nullable Deletion deletion) {
+        /** A message, or a removal that concerns no link. */
+        public Copy(String topic, @Nullable Message message, long versionTime, long versionNode) {
+            this(topic, message, versionTime, versionNode, null);
+        }
+    }
+
+    /**
+     * What links between sites need to know of a removal.
+     *
+     * @param millis when a client or operator made it
+     * @param link the client id of the link over which it has come; empty if it was made at this site
+     */
+    public record Deletion(long millis, String link) {
+        /** From the fields of a record or frame; null if they are not set. */
+        public static @Nullable Deletion of(long millis, String link) {
+            return millis == 0 ? null : new Deletion(millis, link);
+        }
+    }
 
     /** What another node needs to know to decide whether it wants the message of a topic. */
     public record Offer(
@@ -204,7 +224,7 @@ public final class RetainedReplica {
                 return null;
             }
             if (version.removed()) {
-                return new Copy(topic, null, version.time(), version.node());
+                return new Copy(topic, null, version.time(), version.node(), tombstones.deletion(topic));
             }
             Message message = slot == null ? null : slot.cached();
             if (message == null && slot != null && known != null && slot.holds(known)) {
@@ -335,7 +355,9 @@ public final class RetainedReplica {
             refusal = message == null ? null : limits.refusalOfCopy(message, old, isAwaited);
             if (message == null) {
                 table.delete(old);
-                table.addTombstone(topic, theirs);
+                table.addTombstone(topic, theirs, copy.deletion());
+                // this node cannot tell whether the removal was routed
+                table.silentChanges().add(topic, "");
             } else if (refusal == null) {
                 table.put(message, old, theirs);
             } else {

@@ -29,6 +29,11 @@ public final class RetainedSlot {
     /** A later message for the topic gets a new slot. */
     private volatile boolean isRemoved;
 
+    private volatile String link = "";
+
+    /** The {@link ContentHash} of the message; 0 until a link has compared it. */
+    volatile long contentHash;
+
     /** The number of the journal record, or 0. */
     long record;
 
@@ -62,7 +67,11 @@ public final class RetainedSlot {
             Owners owners = Owners.of(SpaceOwner.Data.RETAINED, next.origin());
             clientHash = Owners.hash(owners.client());
             accountHash = Owners.hash(owners.account());
+            String from = LinkedWrites.linkOf(next.origin());
+            // each recovered message has its own string
+            link = from.isEmpty() ? "" : from.intern();
         }
+        contentHash = 0;
         message = next;
         number = next.number();
         createdMillis = next.createdMillis();
@@ -148,6 +157,11 @@ public final class RetainedSlot {
 
     boolean holds(long otherNumber, long otherCreatedMillis) {
         return !isRemoved && number() == otherNumber && createdMillis() == otherCreatedMillis;
+    }
+
+    /** The client id of the link over which the message has come; empty for an original. */
+    String link() {
+        return link;
     }
 
     long expiresMillis() {

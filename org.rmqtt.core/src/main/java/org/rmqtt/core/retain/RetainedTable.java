@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.retain.RetainedReplica.Deletion;
 import org.rmqtt.core.retain.RetainedVersions.Version;
 
 /**
@@ -26,6 +27,8 @@ final class RetainedTable {
 
     /** How many slots are doubtful. Each heartbeat asks for them, and must not walk the index for none. */
     private final AtomicInteger doubtful = new AtomicInteger();
+
+    private final SilentChanges silentChanges = new SilentChanges();
 
     private long generation;
     private boolean isVersioned;
@@ -73,12 +76,36 @@ final class RetainedTable {
     }
 
     /** Removes the message of a topic at the request of a publisher on this node. */
-    void remove(String topic) {
-        delete(trie.slot(topic));
+    void remove(String topic, @Nullable Deletion deletion) {
+        RetainedSlot old = trie.slot(topic);
+        noteReplacement(old, deletion == null ? "" : deletion.link());
+        delete(old);
         if (isVersioned) {
-            addTombstone(topic, versions.next(ownNode, true, env.currentTimeMillis()));
+            addTombstone(topic, versions.next(ownNode, true, env.currentTimeMillis()), deletion);
             onChange.accept(topic);
+        } else if (deletion != null) {
+            // its version is older than any of a cluster that this node may join
+            tombstones.add(new RetainedTombstones.Tombstone(topic, 0, 0, deletion));
+        } else if (tombstones.deletion(topic) != null) {
+            tombstones.remove(topic);
         }
+    }
+
+    /** The same if no message tells links of it. */
+    void removeSilently(String topic, @Nullable Deletion deletion) {
+        remove(topic, deletion);
+        silentChanges.add(topic, "");
+    }
+
+    /** A message crosses one link, so other links do not learn that it has replaced an original. */
+    private void noteReplacement(@Nullable RetainedSlot old, String link) {
+        if (old != null && !link.isEmpty() && old.link().isEmpty()) {
+            silentChanges.add(old.topic(), link);
+        }
+    }
+
+    SilentChanges silentChanges() {
+        return silentChanges;
     }
 
     // ---- slots
@@ -99,6 +126,7 @@ final class RetainedTable {
             trie.add(slot);
             payloads.added(slot);
         } else {
+            noteReplacement(old, LinkedWrites.linkOf(message.origin()));
             int oldWeight = old.weight();
             boolean wasEvicted = old.isEvicted();
             trie.replace(old, message);
@@ -181,9 +209,9 @@ final class RetainedTable {
     }
 
     /** Records the removal of a topic, which has no slot any more. */
-    void addTombstone(String topic, Version version) {
+    void addTombstone(String topic, Version version, @Nullable Deletion deletion) {
         withheld.remove(topic);
-        versions.put(topic, version);
+        versions.put(topic, version, deletion);
     }
 
     /** Makes the withheld messages show as missing again, so that other nodes send them again. */

@@ -85,10 +85,15 @@ final class RetainedVersions {
 
     /** Sets the version of a topic without a slot. */
     void put(String topic, Version version) {
+        put(topic, version, null);
+    }
+
+    /** The same with what links need to know of a removal, or null. */
+    void put(String topic, Version version, RetainedReplica.Deletion deletion) {
         last = Math.max(last, version.time());
         forget(topic);
         if (version.removed()) {
-            tombstones.add(new RetainedTombstones.Tombstone(topic, version.time(), version.node()));
+            tombstones.add(new RetainedTombstones.Tombstone(topic, version.time(), version.node(), deletion));
         } else {
             tombstones.remove(topic);
             versions.put(topic, version);

@@ -3,6 +3,8 @@ package org.rmqtt.core.session;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.link.WriteStamp;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -13,6 +15,7 @@ import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.retain.LinkedWrites;
 import org.rmqtt.core.retain.RetainRefusal;
 
 /** What the sessions and connections of one loop share. Confined to the loop. */
@@ -73,16 +76,54 @@ public final class LoopContext {
     public Routed route(Message published, int packetId) {
         assert loop.isInside();
         // what is retained is known again by its number
-        Message message = retain(published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published);
+        Message numbered = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
+        WriteStamp stamp = stampOf(numbered);
+        if (stamp == null) {
+            return routeRetained(retain(numbered), packetId);
+        }
+        Message message = LinkedWrites.unstamped(numbered, stamp);
+        return switch (retainCopy(message, stamp)) {
+            case ROUTE -> routeRetained(message, packetId);
+            case ROUTE_UNRETAINED -> routeRetained(RetainedQuota.notRetained(message), packetId);
+            case REPLICATE -> Routed.withheld(delivery.replicateRetained(message));
+            case DROP -> Routed.withheld(null);
+        };
+    }
+
+    private Routed routeRetained(Message message, int packetId) {
         Routed routed = delivery.route(message);
         clientEvents.published(message, packetId, routed.hasSubscribers());
         return routed;
     }
 
+    /** Null unless it is a retained message that a link has brought with a stamp. */
+    private static WriteStamp stampOf(Message message) {
+        return message.retain() && LinkIds.hasCrossed(message.origin())
+                ? WriteStamp.of(message).orElse(null)
+                : null;
+    }
+
+    private LinkedWrites.Action retainCopy(Message message, WriteStamp stamp) {
+        if (!services.retained().isAvailable()) {
+            return stamp.isRepair() ? LinkedWrites.Action.DROP : LinkedWrites.Action.ROUTE;
+        }
+        if (stamp.kind() == WriteStamp.Kind.UNKNOWN) {
+            return retain(message).retain() ? LinkedWrites.Action.ROUTE : LinkedWrites.Action.ROUTE_UNRETAINED;
+        }
+        RetainRefusal quota = exceedsRetainedShare(message) ? RetainRefusal.MEMORY : quotaRefusal(message);
+        return services.retained().linkedWrites().accept(message, stamp, quota);
+    }
+
     /** Retains a message and {@linkplain LoopDelivery#routeAgain routes it again}; on the loop. */
     public Routed routeAgain(Message message) {
         assert loop.isInside();
-        return delivery.routeAgain(retain(message));
+        WriteStamp stamp = stampOf(message);
+        if (stamp == null) {
+            return delivery.routeAgain(retain(message));
+        }
+        Message plain = LinkedWrites.unstamped(message, stamp);
+        boolean isRetained = retainCopy(plain, stamp) == LinkedWrites.Action.ROUTE;
+        return delivery.routeAgain(isRetained ? plain : RetainedQuota.notRetained(plain));
     }
 
     LoopInboxes inboxes() {
@@ -95,10 +136,11 @@ public final class LoopContext {
     }
 
     /** Every message that enters the broker on this node passes here. Returns it as it is to be routed. */
-    private Message retain(Message message) {
-        if (!message.retain()) {
-            return message;
+    private Message retain(Message published) {
+        if (!published.retain()) {
+            return published;
         }
+        Message message = services.retained().linkedWrites().afterCopy(published);
         RetainRefusal refusal = services.retained().isAvailable() ? quotaRefusal(message) : null;
         if (refusal == null) {
             services.retained().accept(message);
@@ -145,6 +187,10 @@ public final class LoopContext {
 
     /** Reports such a message of a publisher that cannot be told, and returns it as it is delivered. */
     public Message withoutRetaining(Message message) {
+        if (stampOf(message) != null) {
+            // refused when it is routed
+            return message;
+        }
         services.retained().incidents().refused(RetainRefusal.MEMORY, message);
         return RetainedQuota.notRetained(message);
     }

@@ -653,6 +653,18 @@ public final class Outbound {
         inheritedMillis = newInheritedMillis;
     }
 
+    /** The topics that the client may receive. */
+    public Predicate<String> readable() {
+        return readable == null ? topic -> true : readable;
+    }
+
+    /** How many messages that can wait may be queued now: they fill at most half of the queue, or an empty one with one message. */
+    public int spareRoom() {
+        return queued() > 0 && queuePolicy.usage() >= 0.5
+                ? 0
+                : Math.max(queued() == 0 ? 1 : 0, maxQueued() / 2 - queued());
+    }
+
     private boolean isUnreadable(Message message) {
         return readable != null && !readable.test(DirectTopics.shown(message).topic());
     }

@@ -3,6 +3,8 @@ package org.rmqtt.core.recovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +13,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.api.link.FilterSet;
+import org.rmqtt.api.link.RetainedState;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -73,6 +77,32 @@ class PersistentRetainedTest {
                 assertEquals(written, new Process(journal.crash()).all(), "seed " + seed);
             }
         }
+    }
+
+    @Test
+    void aDeletionThatLinksCompareSurvivesACrashAndReachesOtherNodes() throws IOException {
+        MemoryJournal journal = new MemoryJournal();
+        Process before = new Process(journal);
+        before.retained.linkedWrites().rememberDeletions(new FilterSet(List.of("linked/#")));
+        long now = System.currentTimeMillis();
+        before.retained.accept(message("linked/a", "", MessageProperties.NONE, now));
+        before.retained.accept(message("other/a", "", MessageProperties.NONE, now));
+        journal.write();
+
+        RetainedMessages recovered = new Process(journal.crash()).retained;
+        recovered.sweep(now + Duration.ofDays(29).toMillis());
+        recovered.replica().replicate(1);
+        RetainedMessages other = new Process(new MemoryJournal()).retained;
+        other.replica().replicate(2);
+        other.replica().merge(recovered.replica().copy("linked/a", null), false);
+        List<RetainedState.Entry> found = new ArrayList<>();
+        other.linkedEntries().listDeletions("#", found::add);
+        recovered.linkedEntries().listDeletions("#", found::add);
+        RetainedState.Entry expected = new RetainedState.Entry("linked/a", "", true, now, 0, 0);
+        assertEquals(List.of(expected, expected), found);
+
+        recovered.sweep(now + Duration.ofDays(31).toMillis());
+        assertEquals(List.of(), recovered.replica().topics());
     }
 
     @Test

@@ -260,6 +260,23 @@ class RetainedEvictionTest {
     }
 
     @Test
+    void linksCompareEvictedMessagesAndReadThemOnlyOnce() throws IOException {
+        Node node = new Node(journal);
+        node.fill();
+        journal.write();
+        node.retained.sweep(0);
+        assertThat(node.retained.evicted()).isPositive();
+        Map<String, Long> read = new TreeMap<>();
+        node.retained.linkedEntries().listHashed("#", entry -> true, entry -> read.put(entry.topic(), entry.hash()));
+        assertThat(read.values()).hasSize(TOPICS).doesNotHaveDuplicates();
+
+        node.binding.leave(journal);
+        Map<String, Long> again = new TreeMap<>();
+        node.retained.linkedEntries().listHashed("#", entry -> true, entry -> again.put(entry.topic(), entry.hash()));
+        assertThat(again).isEqualTo(read);
+    }
+
+    @Test
     void everyRefusalRaisesAnAlarm() throws IOException {
         Node node = new Node(journal);
         node.retained.replica().replicate(1);

@@ -33,6 +33,7 @@ import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.mqtt.SessionHandler;
+import org.rmqtt.link.retained.Frame;
 
 /**
  * One control connection of the dialing side. It receives the {@link Announcement}s, which on the data connection would wait behind its
@@ -52,7 +53,6 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     private final LongConsumer onIndex;
     private final IntConsumer onCount;
     private final DialerStage stages;
-    private final Frames frames = new Frames();
     private final CompletableFuture<Greeting> greeting = new CompletableFuture<>();
     private final Set<String> offered = new HashSet<>();
     private final Set<String> subscribed = new HashSet<>();
@@ -119,7 +119,7 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     }
 
     private void write(Channel open, byte[] content, CompletableFuture<Void> written) {
-        open.writeAndFlush(publish(Frames.TOPIC, frames.write(content)))
+        open.writeAndFlush(publish(Frame.TOPIC, content))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE)
                 .addListener(done -> {
                     if (done.isSuccess()) {
@@ -167,8 +167,8 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
                 for (String item : Announcement.read(ByteBufUtil.getBytes(publish.payload()), sequence++)) {
                     apply(item.charAt(0), item.substring(1));
                 }
-            } else if (publish.variableHeader().topicName().equals(Frames.TOPIC)) {
-                stages.frameReceived(frames.read(ByteBufUtil.getBytes(publish.payload())));
+            } else if (publish.variableHeader().topicName().equals(Frame.TOPIC)) {
+                stages.frameReceived(ByteBufUtil.getBytes(publish.payload()));
             }
         } catch (IOException e) {
             greeting.completeExceptionally(e);
@@ -222,6 +222,9 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     }
 
     private void commit() {
+        if (!greeting.isDone()) {
+            stages.greeted(this);
+        }
         if (hasChanged) {
             hasChanged = false;
             onInterest.accept(interest);

@@ -111,6 +111,7 @@ final class DataSession implements SessionHandler {
 
     @Override
     public void connected(Channel channel) {
+        stages.connected(channel, this);
         subscriptions = new RemoteSubscriptions(new Requests(channel), listed, copies::sweep);
     }
 

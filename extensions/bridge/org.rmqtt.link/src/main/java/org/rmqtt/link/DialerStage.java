@@ -1,5 +1,6 @@
 package org.rmqtt.link;
 
+import io.netty.channel.Channel;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import java.io.IOException;
 import java.util.List;
@@ -8,6 +9,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.mqtt.SessionHandler;
+import org.rmqtt.link.retained.Frame;
 
 /** One part of the protocol at the dialing side, from connection to connection. The methods for messages are those of {@link SessionHandler}. */
 public interface DialerStage {
@@ -18,7 +20,7 @@ public interface DialerStage {
         /** Whether its greeting lists a feature. */
         boolean has(Feature feature);
 
-        /** Sends one of the {@link Frames}. Completes when it is written to the socket. */
+        /** Sends a {@link Frame} on the control connection. Completes when it is written to the socket. */
         CompletionStage<Void> send(byte[] content);
     }
 
@@ -27,11 +29,17 @@ public interface DialerStage {
         return List.of();
     }
 
+    /** The server's greeting is complete, and its interest is about to take effect. Called on the control connection's loop. */
+    default void greeted(Server server) {}
+
+    /** The data connection is open. Called on its loop. */
+    default void connected(Channel channel, SessionHandler session) {}
+
     /** The server has greeted, and the data connection is about to open. Called on the bridge's thread, which it may block. */
     default void opening(Server server) throws IOException, InterruptedException {}
 
     /**
-     * The server has sent one of the {@link Frames}. Called on the control connection's loop.
+     * The server has sent a {@link Frame}. Called on the control connection's loop.
      *
      * @throws IOException to reconnect
      */

@@ -1,5 +1,6 @@
 package org.rmqtt.link;
 
+import io.netty.channel.Channel;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.mqtt.SessionHandler;
 
 /** Calls all stages of one {@link Dialer}, in order. */
 final class DialerStages implements DialerStage {
@@ -26,6 +28,7 @@ final class DialerStages implements DialerStage {
     static DialerStage of(LinkContext context, Site site) {
         List<DialerStage> stages = new ArrayList<>();
         stages.add(new StatusGuard());
+        stages.add(new RetainedDialerStage(context, site));
         return new DialerStages(stages);
     }
 
@@ -36,6 +39,20 @@ final class DialerStages implements DialerStage {
             all.addAll(stage.connectProperties());
         }
         return all;
+    }
+
+    @Override
+    public void greeted(Server server) {
+        for (DialerStage stage : stages) {
+            stage.greeted(server);
+        }
+    }
+
+    @Override
+    public void connected(Channel channel, SessionHandler session) {
+        for (DialerStage stage : stages) {
+            stage.connected(channel, session);
+        }
     }
 
     @Override

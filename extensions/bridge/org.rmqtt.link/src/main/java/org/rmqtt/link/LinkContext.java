@@ -15,7 +15,8 @@ record LinkContext(
         BrokerRuntime runtime,
         LocalFilters filters,
         ScheduledExecutorService thread,
-        ScheduledExecutorService sweeper) {
+        ScheduledExecutorService sweeper,
+        LinkCopies copies) {
 
     /** Why this node does not know all subscriptions of its side, and so must not serve a link; empty if it does. */
     CompletionStage<String> obstacle() {

@@ -79,8 +79,9 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     protected void starting(BundleContext bundle) {
         status = new StatusTopics(runtime(), bundle);
         LocalFilters filters = new LocalFilters();
-        LinkContext context =
-                new LinkContext(runtime(), filters, thread(LinkIds.PLUGIN), thread(LinkIds.PLUGIN + "-retained"));
+        ScheduledExecutorService sweeper = thread(LinkIds.PLUGIN + "-retained");
+        LinkCopies copies = new LinkCopies(runtime().retainedState(), sweeper);
+        LinkContext context = new LinkContext(runtime(), filters, thread(LinkIds.PLUGIN), sweeper, copies);
         Grants grants = new Grants(context, access, bundle);
         parts = new Parts(context, grants, runtime().watchRoutes(filters));
         repeat(
@@ -120,6 +121,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         status.configure(next);
         settings = next;
         QueueSettings.apply(next, runtime().linkQueues());
+        parts.context.copies().configure(LinkKeys.enabled(next, "links"), LinkKeys.enabled(next, "grants"));
         parts.grants.configure(LinkKeys.enabled(next, "grants"));
     }
 

@@ -12,6 +12,7 @@ final class LinkStages {
     static List<LinkStage> of(LinkContext context, LinkPeer peer) {
         List<LinkStage> stages = new ArrayList<>();
         stages.add(new EchoFilter());
+        stages.add(new RetainedLinkStage(context, peer));
         // last, since a stamp is lost with a message that a later stage refuses
         if (peer.isControl()) {
             stages.add(new InterestRequests(context, peer.client().clientId()));

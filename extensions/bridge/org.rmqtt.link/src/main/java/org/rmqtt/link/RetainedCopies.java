@@ -4,12 +4,10 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.FilterSet;
-import org.rmqtt.api.mqtt.Message;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +41,9 @@ final class RetainedCopies {
     /** Soon deletes the copies that match one of these filters, and none of the subscribed ones. */
     synchronized void sweep(Collection<String> filters) {
         if (pending.isEmpty() && !filters.isEmpty()) {
-            var unused = context.sweeper().schedule(this::sweepPending, DELAY_SECONDS, TimeUnit.SECONDS);
+            long nanos = Math.max(
+                    TimeUnit.SECONDS.toNanos(DELAY_SECONDS), context.copies().lingerNanos(origin));
+            var unused = context.sweeper().schedule(this::sweepPending, nanos, TimeUnit.NANOSECONDS);
         }
         if (pending.size() < MAX_PENDING) {
             pending.addAll(filters);
@@ -60,25 +60,15 @@ final class RetainedCopies {
         try {
             for (String filter : takePending()) {
                 if (isObsolete(filter)) {
-                    context.runtime()
-                            .scanRetained(filter, 0, Integer.MAX_VALUE, this::inspect)
-                            .toCompletableFuture()
-                            .join();
+                    context.copies().discard(filter, copy -> copy.link().equals(origin) && isObsolete(copy.topic()));
                 }
             }
-        } catch (CompletionException e) {
+        } catch (IllegalStateException e) {
             LOG.warn(
                     "Failed to delete the outdated retained messages of {}; retrying at its next connect: {}",
                     origin,
                     e.getMessage());
         }
-    }
-
-    private boolean inspect(Message message) {
-        if (origin.equals(message.origin().clientId()) && isObsolete(message.topic())) {
-            context.runtime().deleteRetained(message.topic());
-        }
-        return true;
     }
 
     private boolean isObsolete(String topicOrFilter) {

@@ -79,6 +79,10 @@ public final class RetainedCopies {
         if (copy.message() != null) {
             proto.setMessage(WireMessages.encode(copy.message()));
         }
+        if (copy.deletion() != null) {
+            proto.setDeletedMillis(copy.deletion().millis())
+                    .setLink(copy.deletion().link());
+        }
         return proto.build();
     }
 
@@ -100,7 +104,12 @@ public final class RetainedCopies {
         }
         try {
             Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
-            Copy copy = new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode());
+            Copy copy = new Copy(
+                    proto.getTopic(),
+                    message,
+                    proto.getVersionTime(),
+                    proto.getVersionNode(),
+                    RetainedReplica.Deletion.of(proto.getDeletedMillis(), proto.getLink()));
             RetainedReplica.Merged merged =
                     retained.replica().merge(copy, message != null && Ticket.isNeededFor(message));
             if (merged == RetainedReplica.Merged.DEFERRED) {

@@ -1,0 +1,76 @@
+package org.rmqtt.link.retained;
+
+import java.util.Optional;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.link.RetainedState;
+import org.rmqtt.api.link.WriteStamp;
+import org.rmqtt.api.link.WriteStamp.Kind;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.QoS;
+
+/** Adds and reads the {@link WriteStamp}s of a link's messages. The wire has the times of the accepting side. */
+public final class Stamps {
+    private static final WriteStamp VOID = new WriteStamp(Kind.VOID, QoS.AT_MOST_ONCE, 0);
+
+    private Stamps() {}
+
+    /**
+     * A message for a side that reads stamps.
+     *
+     * @param correctionMillis what to add to its creation time, to get that of {@link RetainedState#nowMillis}
+     * @param offsetMillis how far the accepting side's clock is ahead of that
+     */
+    public static Message outgoing(Message message, RetainedState state, long correctionMillis, long offsetMillis) {
+        WriteStamp stamp;
+        if (Repairs.isRepair(message)) {
+            stamp = Repairs.stampOf(message);
+        } else if (message.retain()) {
+            stamp = new WriteStamp(Kind.LIVE, message.qos(), message.createdMillis() + correctionMillis);
+        } else {
+            return escaped(message);
+        }
+        boolean isFromFuture = stamp.millis() > state.nowMillis() + RetainedState.MAX_AHEAD_MILLIS;
+        return stamp.shifted(isFromFuture ? -stamp.millis() : offsetMillis).addTo(message);
+    }
+
+    /** What is sent in place of an outdated repair, where withholding it would count as a lost message. */
+    public static Message voided(Message repair) {
+        return VOID.addTo(repair.withPayload(new byte[0]).withProperties(MessageProperties.NONE));
+    }
+
+    /** A message of a side that reads stamps, as the core gets it; null if it is void. */
+    public static @Nullable Message incoming(Message message, long offsetMillis) {
+        Optional<WriteStamp> found = WriteStamp.of(message);
+        if (found.isEmpty()) {
+            return message;
+        }
+        WriteStamp stamp = found.get();
+        Message plain = WriteStamp.removeFrom(message);
+        if (stamp.kind() == Kind.VOID) {
+            return null;
+        }
+        if (!message.retain() && !stamp.isRepair()) {
+            return plain;
+        }
+        return stamp.shifted(-offsetMillis)
+                .addTo(new Message(
+                        plain.topic(),
+                        plain.payload(),
+                        plain.qos(),
+                        true,
+                        plain.properties(),
+                        plain.origin(),
+                        plain.createdMillis(),
+                        plain.number()));
+    }
+
+    /** A message of a side without stamps, as the core gets it. */
+    public static Message incomingUnstamped(Message message) {
+        return message.retain() ? escaped(message) : message;
+    }
+
+    private static Message escaped(Message message) {
+        return WriteStamp.of(message).isPresent() ? WriteStamp.NONE.addTo(message) : message;
+    }
+}
