@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "متوسط الحمل",
   localTopic: "الموضوع المحلي",
   localTopicFilter: "مرشح المواضيع المحلية",
+  receivedWithoutSubscriber: "مستلمة بلا مشترك",
+  awaitingSubscribers: "تنتظر الرسائل الواردة عودة مشتركيها.",
   loopsPrevented: "الحلقات التي مُنعت",
   manual: "الدليل",
   mqttVersion: "إصدار MQTT",

@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "গড় লোড",
   localTopic: "লোকাল টপিক",
   localTopicFilter: "লোকাল টপিক ফিল্টার",
+  receivedWithoutSubscriber: "সাবস্ক্রাইবার ছাড়া প্রাপ্ত",
+  awaitingSubscribers: "আগত বার্তাগুলো তাদের সাবস্ক্রাইবারদের ফেরার অপেক্ষায় আছে।",
   loopsPrevented: "ঠেকানো লুপ",
   manual: "ম্যানুয়াল",
   mqttVersion: "MQTT সংস্করণ",

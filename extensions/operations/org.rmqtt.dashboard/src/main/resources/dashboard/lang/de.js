@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "Load Average",
   localTopic: "Lokales Topic",
   localTopicFilter: "Lokaler Topic-Filter",
+  receivedWithoutSubscriber: "Ohne Abonnenten empfangen",
+  awaitingSubscribers: "Eingehende Nachrichten warten, bis ihre Abonnenten zurück sind.",
   loopsPrevented: "Verhinderte Schleifen",
   manual: "Handbuch",
   mqttVersion: "MQTT-Version",

@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "Load average",
   localTopic: "Local topic",
   localTopicFilter: "Local topic filter",
+  receivedWithoutSubscriber: "Received without a subscriber",
+  awaitingSubscribers: "Incoming messages wait until their subscribers return.",
   loopsPrevented: "Loops prevented",
   manual: "Manual",
   mqttVersion: "MQTT version",

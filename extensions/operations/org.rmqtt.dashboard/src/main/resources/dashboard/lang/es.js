@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "Carga media",
   localTopic: "Tema local",
   localTopicFilter: "Filtro de temas local",
+  receivedWithoutSubscriber: "Recibidos sin suscriptor",
+  awaitingSubscribers: "Los mensajes entrantes esperan a que vuelvan sus suscriptores.",
   loopsPrevented: "Bucles evitados",
   manual: "Manual",
   mqttVersion: "Versión de MQTT",

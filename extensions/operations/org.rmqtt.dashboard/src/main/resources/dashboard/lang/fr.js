@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "Charge moyenne",
   localTopic: "Topic local",
   localTopicFilter: "Filtre de topic local",
+  receivedWithoutSubscriber: "Reçus sans abonné",
+  awaitingSubscribers: "Les messages entrants attendent le retour de leurs abonnés.",
   loopsPrevented: "Boucles évitées",
   manual: "Manuel",
   mqttVersion: "Version MQTT",

@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "औसत लोड",
   localTopic: "लोकल टॉपिक",
   localTopicFilter: "लोकल टॉपिक फ़िल्टर",
+  receivedWithoutSubscriber: "बिना सब्सक्राइबर के प्राप्त",
+  awaitingSubscribers: "आने वाले संदेश अपने सब्सक्राइबरों के लौटने की प्रतीक्षा कर रहे हैं।",
   loopsPrevented: "रोके गए लूप",
   manual: "मैनुअल",
   mqttVersion: "MQTT संस्करण",

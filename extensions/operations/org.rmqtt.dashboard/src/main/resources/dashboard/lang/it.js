@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "Carico medio",
   localTopic: "Topic locale",
   localTopicFilter: "Filtro topic locale",
+  receivedWithoutSubscriber: "Ricevuti senza sottoscrittore",
+  awaitingSubscribers: "I messaggi in arrivo attendono il ritorno dei loro sottoscrittori.",
   loopsPrevented: "Loop evitati",
   manual: "Manuale",
   mqttVersion: "Versione MQTT",

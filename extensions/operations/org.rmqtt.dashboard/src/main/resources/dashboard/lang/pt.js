@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "Carga média",
   localTopic: "Tópico local",
   localTopicFilter: "Filtro de tópicos local",
+  receivedWithoutSubscriber: "Recebidas sem assinante",
+  awaitingSubscribers: "As mensagens recebidas aguardam o retorno dos seus assinantes.",
   loopsPrevented: "Loops evitados",
   manual: "Manual",
   mqttVersion: "Versão do MQTT",

@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "Средняя загрузка",
   localTopic: "Локальный топик",
   localTopicFilter: "Фильтр локальных топиков",
+  receivedWithoutSubscriber: "Получено без подписчика",
+  awaitingSubscribers: "Входящие сообщения ждут возвращения своих подписчиков.",
   loopsPrevented: "Предотвращено петель",
   manual: "Руководство",
   mqttVersion: "Версия MQTT",

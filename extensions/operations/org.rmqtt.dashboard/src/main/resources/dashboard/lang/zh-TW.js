@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "平均負載",
   localTopic: "本機主題",
   localTopicFilter: "本機主題篩選器",
+  receivedWithoutSubscriber: "已接收但無訂閱者",
+  awaitingSubscribers: "傳入的訊息正在等待其訂閱者恢復。",
   loopsPrevented: "已阻止的迴圈",
   manual: "手冊",
   mqttVersion: "MQTT 版本",

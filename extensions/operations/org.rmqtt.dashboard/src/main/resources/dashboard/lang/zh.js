@@ -197,6 +197,8 @@ export const ui = {
   loadAverage: "平均负载",
   localTopic: "本地主题",
   localTopicFilter: "本地主题过滤器",
+  receivedWithoutSubscriber: "已接收但无订阅者",
+  awaitingSubscribers: "传入的消息正在等待其订阅者恢复。",
   loopsPrevented: "已阻止的环路",
   manual: "手册",
   mqttVersion: "MQTT 版本",

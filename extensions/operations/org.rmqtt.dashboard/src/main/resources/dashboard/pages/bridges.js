@@ -38,11 +38,13 @@ function card(row) {
   const oldest = row.queue_messages ? duration(1000 * row.queue_age_seconds) : null;
   // The accepting side of a link has only its queue.
   const isAccepted = row.sent === undefined;
-  const queue = { "Queued messages": row.queue_messages, "Oldest message": oldest, Dropped: loss(row.dropped) };
+  const unrouted = row.unrouted === undefined ? {} : { "Received without a subscriber": loss(row.unrouted) };
+  const queue = { "Queued messages": row.queue_messages, "Oldest message": oldest, Dropped: loss(row.dropped), ...unrouted };
   return el(
     "article",
     { class: "card", "data-key": row.plugin + row.name },
     el("h2", {}, row.name, " ", badge(TONES[row.state] ?? "soft", t(row.state))),
+    row.awaiting_subscribers > 0 && el("p", {}, t("Incoming messages wait until their subscribers return.")),
     el("p", { class: "soft" }, [row.plugin, row.server, ...nodes].filter(Boolean).join(" · ")),
     row.last_error && el("p", { class: row.state === "down" ? "bad" : "soft" }, `${t("Last error")}, ${row.last_error_at}: ${fromServer(row.last_error)}`),
     list("figures", isAccepted ? queue : {
@@ -53,6 +55,7 @@ function card(row) {
       Refused: loss(row.refused),
       "Dead letters": loss(row.dead_letters ?? 0),
       Dropped: loss(row.dropped),
+      ...unrouted,
       "Filtered out": row.filtered,
       "Loops prevented": row.looped,
     }),

@@ -29,6 +29,11 @@ public interface LinkConnection {
         return CompletableFuture.completedFuture(AuthDecision.ALLOW);
     }
 
+    /** Whether its site may have the link's name. It is asked after {@link #admit}, just before the session is claimed. */
+    default SiteClaim claim(SiteHolder holder) {
+        return SiteClaim.UNIDENTIFIED;
+    }
+
     /** Why the connection must end; empty if it may stay. It is asked before CONNACK, and then once a second. */
     default Optional<AuthDecision.Deny> revocation() {
         return Optional.empty();

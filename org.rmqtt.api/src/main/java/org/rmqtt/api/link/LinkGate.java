@@ -1,7 +1,10 @@
 package org.rmqtt.api.link;
 
+import java.time.Duration;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
@@ -39,4 +42,20 @@ public interface LinkGate {
     default LinkConnection open(ClientInfo client, Connect connect) {
         return LinkConnection.UNRESTRICTED;
     }
+
+    /**
+     * Whether a message that has arrived over a link, on either side, waits for a subscriber to return. It is asked again every few
+     * milliseconds, while the link's later messages wait behind it. The topic is mounted.
+     */
+    default boolean awaitsSubscriber(Message message) {
+        return false;
+    }
+
+    /** How long the link of a message waits for a persistent subscriber whose full queue does not shrink; zero if it never waits. */
+    default Duration linger(Origin origin) {
+        return Duration.ZERO;
+    }
+
+    /** A message has arrived over a link, on either side, and has no subscriber. */
+    default void onUnrouted(Message message) {}
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.connection.SessionLoop;
@@ -249,10 +250,11 @@ public final class Broker implements AutoCloseable {
             stateMeter.sample();
             space.tick();
             eviction.tick();
-            SessionViews.reviewLimits(routing().full().clients().stream()
-                    .map(registry::get)
-                    .filter(Objects::nonNull)
-                    .toList());
+            SessionViews.reviewLimits(
+                    Stream.concat(routing().full().clients().stream(), routing().slow().clients().stream())
+                            .map(registry::get)
+                            .filter(Objects::nonNull)
+                            .toList());
             loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
         }
     }

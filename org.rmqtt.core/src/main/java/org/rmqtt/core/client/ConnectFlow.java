@@ -82,6 +82,9 @@ final class ConnectFlow {
     /** Null unless other nodes wait with the session until this CONNECT is answered. */
     private Runnable fetched;
 
+    /** Null unless it is a link's connection. */
+    private SiteAdmission site;
+
     ConnectFlow(ClientConnection client, LoopContexts contexts) {
         this.client = client;
         this.connection = client.connection();
@@ -460,6 +463,14 @@ final class ConnectFlow {
             refuse(SessionClaim.LEFT_BEHIND);
             return;
         }
+        if (client.link() != null && !sessionClaim.isGranted()) {
+            site = SiteAdmission.of(client.link(), client.context(), info.clientId());
+            Refusal taken = site.refusal();
+            if (taken != null) {
+                refuse(taken);
+                return;
+            }
+        }
         if (belongsOnAnotherNode()) {
             refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the session storage of this node is full or failing"));
             return;
@@ -570,7 +581,12 @@ final class ConnectFlow {
                 services.cluster().inboxes().silentNodes(),
                 Claimants.of(info, inherited == null || inherited.allowsAll()),
                 fence,
-                lastConnect());
+                site == null ? lastConnect() : site.stored(lastConnect()));
+    }
+
+    /** Null unless it is a link's connection. */
+    SiteAdmission site() {
+        return site;
     }
 
     private LastConnect lastConnect() {

@@ -51,6 +51,9 @@ final class InboundFlow {
     /** The weight of the packets that are answered while the connection is unwritable. */
     private static final int MAX_UNWRITABLE_BYTES = 32 << 10;
 
+    /** A site that waits for its subscribers may not read for long, while it has a window of messages to send and then only pings. */
+    private static final int LINK_REPLY_BYTES = 4;
+
     /** At least one full second. */
     private static final int STALL_TICKS = 2;
 
@@ -221,7 +224,9 @@ final class InboundFlow {
     private void onPacketWhileHeld(MqttPacket packet) {
         HeldPackets queue = held();
         queue.reserve(0);
-        if (packet instanceof Disconnect || (queue.isEmpty() && isDueAcknowledgement(packet))) {
+        if (packet instanceof Disconnect
+                || (queue.isEmpty() && isDueAcknowledgement(packet))
+                || isOfOtherDirection(packet)) {
             process(packet);
             return;
         }
@@ -234,6 +239,12 @@ final class InboundFlow {
             pauseUnlessRoom(0);
             checkMemory();
         }
+    }
+
+    /** The two directions of a link have separate queues, so what it acknowledges does not depend on what it has published. */
+    private boolean isOfOtherDirection(MqttPacket packet) {
+        return client.link() != null
+                && (packet instanceof PubAck || packet instanceof PubRec || packet instanceof PubComp);
     }
 
     /** An acknowledgement waits for earlier packets, but not for a hold. */
@@ -299,7 +310,8 @@ final class InboundFlow {
     /** Bounds the output of a client that sends and does not read. */
     private void limitReplies(MqttPacket packet) {
         if (!(packet instanceof PubAck || packet instanceof PubComp) && !isBroken) {
-            unwritableBytes = (int) Math.min(MAX_UNWRITABLE_BYTES, unwritableBytes + Weight.ofPacket(packet));
+            long bytes = client.link() == null ? Weight.ofPacket(packet) : LINK_REPLY_BYTES;
+            unwritableBytes = (int) Math.min(MAX_UNWRITABLE_BYTES, unwritableBytes + bytes);
             if (unwritableBytes == MAX_UNWRITABLE_BYTES) {
                 hold(Hold.UNWRITABLE);
             }
@@ -458,6 +470,9 @@ final class InboundFlow {
         int ticks = Math.min(stalledTicks, ticksInState);
         if (hasRoom(nextSize)) {
             moveTo(State.READING);
+        } else if (client.link() != null && has(Hold.FULL_QUEUE)) {
+            // that wait has its own timeout, and its heartbeats detect a close
+            ticksInState = 0;
         } else if (ticks >= TIMEOUT_TICKS && keepAliveNanos > 0 && TimeUnit.SECONDS.toNanos(ticks) > keepAliveNanos) {
             disconnect("backpressure timeout: its packets were blocked for longer than its Keep Alive");
         } else if (ticks > 0 && ticks % GRACE_TICKS == 0 && client.connection().isWritable()) {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.client;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -7,6 +8,8 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.link.SiteClaim;
+import org.rmqtt.api.link.SiteHolder;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.Topics;
@@ -71,6 +74,12 @@ final class LinkGuard {
                 client.connection().loop(),
                 link.await(stage.get(), link.deadline(), HookResults::decision, FAILED),
                 decision -> then.accept(decision instanceof AuthDecision.Deny deny ? Refusal.of(deny) : null));
+    }
+
+    /** Null if the plug-in fails. */
+    @Nullable
+    SiteClaim claim(SiteHolder holder) {
+        return link.callOrNull(each -> Objects.requireNonNull(each.claim(holder)));
     }
 
     /** Why the connection must end; null if it may stay. */

@@ -54,6 +54,9 @@ final class PublishFlow {
     private final PersistenceTracker persistence;
     private final boolean v5;
 
+    /** Null unless messages from a link may arrive here. */
+    private final LinkInflow inflow;
+
     /** The number of the last QoS 2 message. */
     private long row;
 
@@ -84,6 +87,7 @@ final class PublishFlow {
         this.routing = new PublishRouting(client);
         this.persistence = context.delivery().persistence();
         this.v5 = client.isV5();
+        this.inflow = client.link() != null || connection.info().isInner() ? new LinkInflow(client) : null;
         this.row = newRow();
     }
 
@@ -367,6 +371,10 @@ final class PublishFlow {
             return;
         }
         boolean isDelayed = delaySeconds != NOW;
+        if (inflow != null && !isDelayed && inflow.mustWait(message)) {
+            inflow.await(message, () -> accept(allowed, qos, packetId, delaySeconds));
+            return;
+        }
         Rejection rejection = qos == QoS.AT_MOST_ONCE ? null : context.rejection(message, isDelayed);
         boolean lacksRoom = qos != QoS.AT_MOST_ONCE && !persistence.hasRoom() && !deletesRetained(message);
         Verdict verdict = rejection != null || (lacksRoom && persistence.isUnwritable())
@@ -406,6 +414,9 @@ final class PublishFlow {
             session.unreleased().add(packetId);
         }
         if (delaySeconds == NOW) {
+            if (inflow != null) {
+                inflow.countIfUnrouted(message);
+            }
             routing.route(
                     !v5 && context.exceedsRetainedShare(message) ? context.withoutRetaining(message) : message,
                     qos,

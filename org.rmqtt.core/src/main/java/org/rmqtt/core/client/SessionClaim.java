@@ -57,6 +57,7 @@ final class SessionClaim {
     private boolean wasLeftBehind;
     private boolean isRetry;
     private boolean awaitsRecovery;
+    private boolean isOnProbation;
 
     /** Created when the CONNECT arrives. */
     SessionClaim(ConnectFlow flow, ClientConnection client, LoopContexts contexts) {
@@ -274,6 +275,7 @@ final class SessionClaim {
     private void attach() {
         CommandReply.Claimed claim = Objects.requireNonNull(granted);
         Session claimed = Objects.requireNonNull(session);
+        isOnProbation = false;
         client.moved();
         if (claimed.epoch() > claim.epoch()) {
             flow.refuse(SUPERSEDED);
@@ -311,8 +313,18 @@ final class SessionClaim {
             awaitRecovery(claimed);
             return;
         }
+        SiteAdmission site = flow.site();
+        if (site != null) {
+            site.onClaimed(claimed);
+        }
         if (flow.isClosed()) {
             abandon(flow.expirySeconds());
+            return;
+        }
+        long probationMillis = site == null ? 0 : site.takeProbation().toMillis();
+        if (probationMillis > 0) {
+            isOnProbation = true;
+            connection.loop().schedule(() -> endProbation(claim.epoch()), probationMillis, TimeUnit.MILLISECONDS);
             return;
         }
         if (flow.hasWill() && client.context().delivery().routing().isSuperseded(flow.name(), claim.epoch())) {
@@ -322,6 +334,14 @@ final class SessionClaim {
             return;
         }
         flow.accept(claimed, claim);
+    }
+
+    private void endProbation(long epoch) {
+        if (isOnProbation && client.context().delivery().routing().isSuperseded(flow.name(), epoch)) {
+            flow.refuse(SUPERSEDED);
+        } else if (isOnProbation) {
+            attach();
+        }
     }
 
     /** Another node still sends the session. A connection that cannot wait leaves it offline. */

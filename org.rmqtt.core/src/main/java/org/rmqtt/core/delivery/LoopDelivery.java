@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
@@ -548,6 +549,24 @@ public final class LoopDelivery {
             reserves.add(capacity.storageReserve());
         }
         return reserves;
+    }
+
+    /** Whether links hold back their QoS 1 and 2 messages of a topic. */
+    public boolean hasSlowSubscriber(String topic) {
+        return routing.current().hasSlowSubscriber(topic, shared.picker().avoidsFull());
+    }
+
+    /** Whether a message from a link has a receiver. Every subscriber on another node counts as one, even a link. */
+    public boolean hasSubscriberBesidesLinks(String topic) {
+        for (FilterRoutes routes : cache.match(routing.current(), topic).routes) {
+            if (routes.groups().length > 0
+                    || routes.remoteNodes().length > 0
+                    || routes.local()
+                            .anyMatch(each -> !LinkIds.isLink(each.client().clientId()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The routing table in use; any thread. */

@@ -30,6 +30,7 @@ import org.rmqtt.state.Subscription;
  * any thread reads.
  */
 public final class FullSessions {
+    private final String marker;
     private final Supplier<FilterIndex<Subscribers>> newIndex;
     private final Function<TopicFilter, @Nullable SharedGroup> groups;
     private final Map<String, DrainReserve> clients = new ConcurrentHashMap<>();
@@ -48,7 +49,12 @@ public final class FullSessions {
 
     private record FullWorkQueue(TopicFilter consumers, DrainReserve reserve) {}
 
-    FullSessions(Supplier<FilterIndex<Subscribers>> newIndex, Function<TopicFilter, @Nullable SharedGroup> groups) {
+    /** The marker is the text of the {@link FullMarker}, or of another subscription that holds back some publishers. */
+    FullSessions(
+            String marker,
+            Supplier<FilterIndex<Subscribers>> newIndex,
+            Function<TopicFilter, @Nullable SharedGroup> groups) {
+        this.marker = marker;
         this.newIndex = newIndex;
         this.groups = groups;
     }
@@ -80,17 +86,24 @@ public final class FullSessions {
      * @param isFullGroup decides for a shared group that has a full member
      */
     boolean rejects(String topic, Predicate<SharedGroup> isFullGroup) {
+        return rejects(topic, clientId -> true, isFullGroup);
+    }
+
+    /** The same for those of the sessions that pass a test. */
+    boolean rejects(String topic, Predicate<String> counts, Predicate<SharedGroup> isFullGroup) {
         FilterIndex<Subscribers> filters = index;
         if (filters == null) {
             return false;
         }
         if (DirectTopics.is(topic)) {
-            return !DirectTopics.isAppended(topic) && clients.containsKey(DirectTopics.client(topic));
+            return !DirectTopics.isAppended(topic)
+                    && clients.containsKey(DirectTopics.client(topic))
+                    && counts.test(DirectTopics.client(topic));
         }
         List<Subscribers> matched = new ArrayList<>();
         filters.match(topic, matched::add);
         return matched.stream()
-                .anyMatch(each -> !each.plain.isEmpty()
+                .anyMatch(each -> each.plain.values().stream().anyMatch(reserve -> counts.test(reserve.clientId()))
                         || each.shared.values().stream()
                                 .map(groups)
                                 .anyMatch(group -> group != null && isFullGroup.test(group)));
@@ -148,13 +161,13 @@ public final class FullSessions {
 
     /** A subscription is new, or has other options. */
     void subscribed(ClientRecord client, Subscription subscription) {
-        String closed = ClosedFilter.decode(client.clientId(), subscription);
+        String closed = closedFilter(client, subscription);
         if (closed != null) {
             FilterIndex<Subscribers> filters = Objects.requireNonNullElseGet(index, newIndex);
             index = filters;
             closedByPeers.add(subscription);
             subscribersOf(filters, closed).plain.putIfAbsent(subscription, new DrainReserve(client.clientId()));
-        } else if (FullMarker.is(subscription)) {
+        } else if (subscription.matched().equals(marker)) {
             if (index == null) {
                 index = newIndex.get();
             }
@@ -168,7 +181,7 @@ public final class FullSessions {
     }
 
     void unsubscribed(ClientRecord client, Subscription subscription) {
-        String closed = ClosedFilter.decode(client.clientId(), subscription);
+        String closed = closedFilter(client, subscription);
         if (closed != null) {
             closedByPeers.remove(subscription);
             remove(subscription, closed);
@@ -178,11 +191,15 @@ public final class FullSessions {
             return;
         }
         remove(subscription);
-        if (FullMarker.is(subscription)) {
+        if (subscription.matched().equals(marker)) {
             client.subscriptions().forEach(this::remove);
             clients.remove(client.clientId());
             dropIndexIfUnused();
         }
+    }
+
+    private @Nullable String closedFilter(ClientRecord client, Subscription subscription) {
+        return marker.equals(Subscription.FULL) ? ClosedFilter.decode(client.clientId(), subscription) : null;
     }
 
     private void dropIndexIfUnused() {

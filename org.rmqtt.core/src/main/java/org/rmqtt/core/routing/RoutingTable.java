@@ -1,6 +1,7 @@
 package org.rmqtt.core.routing;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.ReportedCapacity;
+import org.rmqtt.core.limits.capacity.SlowMarker;
 import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.topic.DirectTopics;
@@ -50,7 +52,10 @@ public final class RoutingTable implements StateObserver {
     private final LongAdder subscriptions = new LongAdder();
     private final LongAdder sharedSubscriptions = new LongAdder();
     private final AtomicLong stamp = new AtomicLong();
-    private final FullSessions full = new FullSessions(() -> indexes().newFilterIndex(), this::group);
+    private final FullSessions full =
+            new FullSessions(Subscription.FULL, () -> indexes().newFilterIndex(), this::group);
+    private final FullSessions slow =
+            new FullSessions(SlowMarker.TEXT, () -> indexes().newFilterIndex(), this::group);
     private final CapacityTable capacity = new CapacityTable(this, full);
     private volatile Function<String, LocalClient> relays = clientId -> null;
     private volatile RouteStream[] streams = {};
@@ -233,6 +238,36 @@ public final class RoutingTable implements StateObserver {
     /** The sessions that reject publishers; any thread. */
     public FullSessions full() {
         return full;
+    }
+
+    /** The sessions that have the {@link SlowMarker}; any thread. */
+    public FullSessions slow() {
+        return slow;
+    }
+
+    /**
+     * Whether links hold back their messages of a topic; any thread.
+     *
+     * @param avoidsFull whether shared groups skip full members, and so are slow only if all connected ones are
+     */
+    public boolean hasSlowSubscriber(String topic, boolean avoidsFull) {
+        return !slow.isEmpty() && slow.rejects(topic, this::slowsLinks, group -> isSlow(group, avoidsFull));
+    }
+
+    private boolean isSlow(SharedGroup group, boolean avoidsFull) {
+        SharedGroup.Member[] members = group.members();
+        return !group.readsQueue()
+                && Arrays.stream(members).anyMatch(member -> slowsLinks(member.clientId()))
+                && (!avoidsFull
+                        || Arrays.stream(members)
+                                .allMatch(member -> !member.isOnline() || slowsLinks(member.clientId())));
+    }
+
+    /** Another node may be down, or of a release that does not remove the marker. */
+    private boolean slowsLinks(String clientId) {
+        ClientRecord client = slow.contains(clientId) ? client(clientId) : null;
+        return client != null
+                && (client.owner().id() == ownNode || (client.isOnline() && SlowMarker.isCurrent(client)));
     }
 
     /** Whether a client of this node subscribes to a filter; on the client's loop. */
@@ -424,6 +459,7 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void subscribed(ClientRecord client, Subscription subscription) {
         full.subscribed(client, subscription);
+        slow.subscribed(client, subscription);
         report(client, subscription, true);
         chargeRoute(subscription.text(), 1);
         String filter = subscription.matched();
@@ -499,6 +535,7 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void replaced(ClientRecord client, Subscription subscription) {
         full.subscribed(client, subscription);
+        slow.subscribed(client, subscription);
         if (subscription.route() instanceof LocalSubscription local) {
             local.replace(subscription.options());
         }
@@ -511,6 +548,7 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void unsubscribed(ClientRecord client, Subscription subscription) {
         full.unsubscribed(client, subscription);
+        slow.unsubscribed(client, subscription);
         report(client, subscription, false);
         count(client, subscription, -1);
         if (client.isEnding() && !subscription.isShared() && client.subscriptionCost() > maxRemovalCost) {

@@ -193,7 +193,7 @@ final class ClientQueue implements Iterable<Queued> {
             if (outbound.redirect(entry)) {
                 return false;
             }
-            if (!outbound.capacity().rejectsWhenFull()) {
+            if (!outbound.capacity().rejectsWhenFull() && !outbound.capacity().mayExceedLimit(entry.message())) {
                 int dropped = 0;
                 do {
                     dropOldest();
@@ -251,7 +251,8 @@ final class ClientQueue implements Iterable<Queued> {
         while (limitedSize() > Math.max(1, outbound.maxQueued())
                 && outbound.queuePolicy().mayTrim()
                 && !outbound.capacity().rejectsWhenFull()
-                && !outbound.session().rejectsPublishers()) {
+                && !outbound.session().rejectsPublishers()
+                && !outbound.session().slowsLinks()) {
             dropOldest();
         }
     }

@@ -47,6 +47,11 @@ public final class LastConnects {
         return Owners.of(client(record.clientId(), record.lastConnect().proto()));
     }
 
+    /** The address of a stored CONNECT, as {@code ip:port}. */
+    public static String address(String clientId, LastConnect last) {
+        return client(clientId, last.proto()).connection().remoteText();
+    }
+
     /** The client of a stored CONNECT, with the default listener settings. It must not be used to authorize a client's request. */
     static ClientInfo client(String clientId, LastConnectProto last) {
         if (SessionKind.of(clientId).isInternal()) {

@@ -249,6 +249,9 @@ public final class Outbound {
                 sink.accept(message);
             }
         } else {
+            if (qos != QoS.AT_MOST_ONCE) {
+                capacity.arriving(message);
+            }
             enqueue(
                     held == null ? queue : held.live,
                     new Queued(message, qos, retain, subscriptionIds, share, kept, nextPosition(qos)));
@@ -520,6 +523,7 @@ public final class Outbound {
                 drop(queue.take(), DropReason.EXPIRED);
             } else if (mayWrite(next.qos()) && mayLeave(next.stored()) && takeToken()) {
                 queue.take();
+                capacity.sent();
                 if (write(
                         next.message(),
                         next.qos(),

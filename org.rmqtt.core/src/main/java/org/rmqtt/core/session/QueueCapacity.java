@@ -24,6 +24,9 @@ final class QueueCapacity {
     /** Null until a message of a shared group has filled the queue. */
     private volatile @Nullable SharedOverflow overflow;
 
+    /** Null until a link's messages have nearly filled the queue. */
+    private @Nullable LinkPacer pacer;
+
     private int maxMessages = DEFAULT_MAX_MESSAGES;
     private boolean isReceiverFull;
 
@@ -67,6 +70,32 @@ final class QueueCapacity {
                 && (quota == null || (!entry.isBestEffort() && rejectsWhenFull()) || quota.admits(entry));
     }
 
+    /** A message that is being routed is about to be queued. */
+    void arriving(Message message) {
+        if (LinkPacer.isNeededFor(session, message)) {
+            pacer().onLinkMessage(message);
+        }
+    }
+
+    /** Whether a message is queued at the limit without a drop, because links are being paused. */
+    boolean mayExceedLimit(Message message) {
+        return pacer != null && pacer.mayExceedLimit(message);
+    }
+
+    /** A queued message has been sent. */
+    void sent() {
+        if (pacer != null) {
+            pacer.onSent();
+        }
+    }
+
+    private LinkPacer pacer() {
+        if (pacer == null) {
+            pacer = new LinkPacer(session);
+        }
+        return pacer;
+    }
+
     /** A message has been added to the queue. */
     void queued(Queued entry) {
         updateQuota();
@@ -94,6 +123,9 @@ final class QueueCapacity {
         }
         updateQuota();
         updateLimit();
+        if (pacer != null || session.slowsLinks()) {
+            pacer().update();
+        }
     }
 
     /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */

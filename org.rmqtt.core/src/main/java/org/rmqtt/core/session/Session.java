@@ -273,6 +273,12 @@ public final class Session extends MergingRecipient implements LocalClient {
         return unreleased;
     }
 
+    /** Ends all those exchanges, as if the client had sent PUBREL for each. */
+    public void releaseAll() {
+        unreleased.toList().forEach(inbox.received()::release);
+        unreleased.clear();
+    }
+
     /** What was published before the client subscribed. */
     public EarlierMessages earlier() {
         earlier = earlier == null ? new EarlierMessages(this) : earlier;
@@ -297,7 +303,7 @@ public final class Session extends MergingRecipient implements LocalClient {
 
     /** How many of its {@link #subscriptions} are notes. */
     public int rewrites() {
-        return (rewritten == null ? 0 : rewritten.size()) + (rejectsPublishers() ? 1 : 0);
+        return (rewritten == null ? 0 : rewritten.size()) + (rejectsPublishers() ? 1 : 0) + (slowsLinks() ? 1 : 0);
     }
 
     /** Sets whether the node to which this session forwards its messages is full. */
@@ -308,6 +314,11 @@ public final class Session extends MergingRecipient implements LocalClient {
     /** Whether all nodes reject the publishers of its topics; any thread. */
     public boolean rejectsPublishers() {
         return context.delivery().routing().full().contains(clientId);
+    }
+
+    /** Whether the shared state says that links wait for it; any thread. */
+    boolean slowsLinks() {
+        return context.delivery().routing().slow().contains(clientId);
     }
 
     /** The client does not have a filter in the place of another one. */

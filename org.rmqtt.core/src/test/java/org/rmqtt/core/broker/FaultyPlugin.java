@@ -20,7 +20,10 @@ import org.rmqtt.api.lease.QueueConsumer;
 import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.link.SiteClaim;
+import org.rmqtt.api.link.SiteHolder;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
@@ -197,6 +200,26 @@ final class FaultyPlugin
     @Override
     public LinkConnection open(ClientInfo client, Connect connect) {
         return at("LinkGate.open", this);
+    }
+
+    @Override
+    public boolean awaitsSubscriber(Message message) {
+        return at("LinkGate.awaitsSubscriber", false);
+    }
+
+    @Override
+    public Duration linger(Origin origin) {
+        return at("LinkGate.linger", Duration.ofMinutes(1));
+    }
+
+    @Override
+    public void onUnrouted(Message message) {
+        at("LinkGate.onUnrouted");
+    }
+
+    @Override
+    public SiteClaim claim(SiteHolder holder) {
+        return at("LinkConnection.claim", SiteClaim.UNIDENTIFIED);
     }
 
     @Override

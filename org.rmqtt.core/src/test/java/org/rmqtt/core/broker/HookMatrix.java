@@ -127,6 +127,11 @@ final class HookMatrix {
             row("LinkConnection.onFilter", HookScenarios::useLink, LINKED, "NOT_AUTHORIZED 0 acknowledged")
                     .invalid((Object) null),
             row("LinkConnection.permits PUBLISH", HookScenarios::useLink, LINKED, "SUCCESS 1 closed"),
+            refuses("LinkConnection.claim", HookScenarios::connectAsLink).invalid((Object) null),
+            harmless("LinkGate.awaitsSubscriber", HookScenarios::useLink, LINKED),
+            harmless("LinkGate.onUnrouted", HookScenarios::useLink, LINKED),
+            harmless("LinkGate.linger", HookScenarios::fillQueueFromLink, "held")
+                    .invalid((Object) null),
             refuses("LinkGate.open", HookScenarios::connectAsLink).invalid((Object) null),
             refuses("LinkGate.limits", HookScenarios::connectAsLink).invalid((Object) null),
             refuses("LinkGate.refusal", HookScenarios::connectAsLink)

@@ -120,6 +120,23 @@ final class HookScenarios implements AutoCloseable {
         return () -> all;
     }
 
+    /** A link sends nearly as many messages as a persistent subscriber can queue. */
+    Supplier<String> fillQueueFromLink() {
+        int messages = 990;
+        PropertySet persistent =
+                PropertySet.builder().set(Property.SESSION_EXPIRY_INTERVAL, 60L).build();
+        SteppedClient subscriber = new SteppedClient(node, 0, connectPacket(null, persistent));
+        String topic = "t" + clients;
+        subscribe(subscriber, topic, QoS.AT_LEAST_ONCE);
+        SteppedClient link = new SteppedClient(node, "$link/" + clients, 0);
+        for (int id = 1; id <= messages; id++) {
+            link.write(new Publish(topic, new byte[0], QoS.AT_LEAST_ONCE, false, false, id, MessageProperties.NONE));
+            node.settle();
+        }
+        String seen = link.replies.size() < messages ? "held" : "acknowledged";
+        return () -> seen;
+    }
+
     Supplier<String> watchRoutes() {
         node.broker.feeds().begin();
         RouteListener.Registration routes = node.broker.runtime().watchRoutes(plugin);

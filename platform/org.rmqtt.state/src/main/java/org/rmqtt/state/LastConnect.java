@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.rmqtt.wire.LastConnectProto;
 
 /**
- * The user, address and settings of the last CONNECT of a persistent session. It describes the session to operators, and no rule reads it.
+ * The user, address and settings of the last CONNECT of a persistent session. It describes the session to operators, and names the site of a link.
  * Every node holds one for each session, so it stays serialized. Immutable.
  */
 public final class LastConnect {

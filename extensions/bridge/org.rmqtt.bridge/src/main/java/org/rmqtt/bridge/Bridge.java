@@ -408,7 +408,7 @@ final class Bridge implements BridgeControl {
     @Override
     public View view() {
         Meters.Trouble last = site.meters().lastTrouble();
-        return new View(
+        return plugin.withMetrics(new View(
                 plugin.plugin(),
                 site.settings().text("name"),
                 plugin.pauseKey(site.settings()),
@@ -420,7 +420,7 @@ final class Bridge implements BridgeControl {
                 site.meters()
                         .gauges(
                                 site.queue(),
-                                deadLetters == null ? 0 : deadLetters.store().count()));
+                                deadLetters == null ? 0 : deadLetters.store().count())));
     }
 
     @Override

@@ -87,6 +87,11 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         return !UNMARKED.isEmpty();
     }
 
+    /** The row of a bridge, with the plug-in's own metrics. */
+    protected BridgeControl.View withMetrics(BridgeControl.View view) {
+        return view;
+    }
+
     /** What goes out by a bridge. */
     protected List<Route> routes(Table bridge) {
         return name.contains("-egress-")

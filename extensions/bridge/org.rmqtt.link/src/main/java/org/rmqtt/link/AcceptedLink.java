@@ -122,16 +122,18 @@ final class AcceptedLink implements BridgeControl {
 
     @Override
     public synchronized View view() {
-        return new View(
-                LinkIds.PLUGIN,
-                grant.text("name"),
-                grant.path() + "paused",
-                server,
-                state,
-                lastError,
-                lastErrorMillis,
-                new TreeMap<>(Map.of("sent", traffic.sent(), "received", traffic.received(), "dropped", dropped)),
-                gauges());
+        return context.waits()
+                .withMetrics(new View(
+                        LinkIds.PLUGIN,
+                        grant.text("name"),
+                        grant.path() + "paused",
+                        server,
+                        state,
+                        lastError,
+                        lastErrorMillis,
+                        new TreeMap<>(
+                                Map.of("sent", traffic.sent(), "received", traffic.received(), "dropped", dropped)),
+                        gauges()));
     }
 
     private Map<String, Long> gauges() {
@@ -142,6 +144,11 @@ final class AcceptedLink implements BridgeControl {
         gauges.put("queue_age_seconds", Math.max(0, ageMillis) / 1000);
         gauges.put("dead_letters", 0L);
         return gauges;
+    }
+
+    @Override
+    public String warning() {
+        return context.names().warning(grant.text("name"));
     }
 
     @Override

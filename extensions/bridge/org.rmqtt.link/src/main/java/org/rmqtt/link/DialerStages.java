@@ -27,6 +27,7 @@ final class DialerStages implements DialerStage {
 
     static DialerStage of(LinkContext context, Site site) {
         List<DialerStage> stages = new ArrayList<>();
+        stages.add(new SiteStage(context, site));
         stages.add(new StatusGuard());
         stages.add(new RetainedDialerStage(context, site));
         return new DialerStages(stages);

@@ -7,6 +7,8 @@ import java.util.concurrent.CompletionStage;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.link.SiteClaim;
+import org.rmqtt.api.link.SiteHolder;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -70,6 +72,17 @@ final class GrantedConnection implements LinkConnection {
                     before instanceof AuthDecision.Deny ? CompletableFuture.completedFuture(before) : stage.admit());
         }
         return result;
+    }
+
+    @Override
+    public SiteClaim claim(SiteHolder holder) {
+        for (LinkStage stage : stages) {
+            SiteClaim claim = stage.claim(holder);
+            if (claim != null) {
+                return claim;
+            }
+        }
+        return SiteClaim.UNIDENTIFIED;
     }
 
     @Override

@@ -14,6 +14,9 @@ import org.rmqtt.api.cluster.Broadcast;
 record LinkContext(
         BrokerRuntime runtime,
         LocalFilters filters,
+        SubscriberWaits waits,
+        SiteNames names,
+        SiteHistory history,
         ScheduledExecutorService thread,
         ScheduledExecutorService sweeper,
         LinkCopies copies) {

@@ -1,18 +1,24 @@
 package org.rmqtt.link;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.access.AccessControl;
+import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
@@ -22,6 +28,7 @@ import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.plugin.Interception;
@@ -68,7 +75,8 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     @SuppressWarnings("NullAway.Init")
     private AccessControl access;
 
-    private record Parts(LinkContext context, Grants grants, RouteListener.Registration routes) {}
+    private record Parts(
+            LinkContext context, Grants grants, RouteListener.Registration routes, SubscriberWatch subscribers) {}
 
     /** Has no links until it is configured. */
     public LinkPlugin() {
@@ -81,9 +89,23 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         LocalFilters filters = new LocalFilters();
         ScheduledExecutorService sweeper = thread(LinkIds.PLUGIN + "-retained");
         LinkCopies copies = new LinkCopies(runtime().retainedState(), sweeper);
-        LinkContext context = new LinkContext(runtime(), filters, thread(LinkIds.PLUGIN), sweeper, copies);
+        ScheduledExecutorService thread = thread(LinkIds.PLUGIN);
+        Path dataDir = Path.of(bundle.getProperty("rmqtt.data.dir"));
+        Bundle framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
+        SubscriberWatch subscribers =
+                new SubscriberWatch(runtime(), filters, thread, dataDir, () -> framework.getState() == Bundle.STOPPING);
+        LinkContext context = new LinkContext(
+                runtime(),
+                filters,
+                subscribers.waits(),
+                new SiteNames(System::nanoTime),
+                new SiteHistory(dataDir, UUID.randomUUID().toString()),
+                thread,
+                sweeper,
+                copies);
         Grants grants = new Grants(context, access, bundle);
-        parts = new Parts(context, grants, runtime().watchRoutes(filters));
+        parts = new Parts(context, grants, runtime().watchRoutes(filters), subscribers);
+        repeat(context.thread(), UPDATE_MILLIS, subscribers::update);
         repeat(
                 context.thread(),
                 UPDATE_MILLIS,
@@ -122,6 +144,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         settings = next;
         QueueSettings.apply(next, runtime().linkQueues());
         parts.context.copies().configure(LinkKeys.enabled(next, "links"), LinkKeys.enabled(next, "grants"));
+        parts.subscribers.configure(LinkKeys.enabled(next, "links"), LinkKeys.enabled(next, "grants"));
         parts.grants.configure(LinkKeys.enabled(next, "grants"));
     }
 
@@ -132,9 +155,11 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         parts.routes.close();
         context.sweeper().shutdownNow();
         context.thread().execute(parts.grants::close);
+        context.thread().execute(parts.subscribers::close);
         context.thread().shutdown();
         try {
-            if (!context.thread().awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+            if (!context.thread().awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)
+                    || !parts.subscribers.awaitWrites(STOP_SECONDS)) {
                 LOG.warn("The thread of rmqtt-link has not ended within {} s", STOP_SECONDS);
             }
         } catch (InterruptedException e) {
@@ -191,6 +216,26 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     @Override
     public LinkConnection open(ClientInfo client, Connect connect) {
         return parts.grants.gate().open(client, connect);
+    }
+
+    @Override
+    public boolean awaitsSubscriber(Message message) {
+        return parts.context.waits().awaitsSubscriber(message);
+    }
+
+    @Override
+    public Duration linger(Origin origin) {
+        return parts.context.waits().linger(origin);
+    }
+
+    @Override
+    public void onUnrouted(Message message) {
+        parts.context.waits().countUnrouted(message.origin());
+    }
+
+    @Override
+    protected BridgeControl.View withMetrics(BridgeControl.View view) {
+        return parts.context.waits().withMetrics(view);
     }
 
     @Override

@@ -2,7 +2,10 @@ package org.rmqtt.link;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkConnection;
+import org.rmqtt.api.link.SiteClaim;
+import org.rmqtt.api.link.SiteHolder;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.security.AuthDecision;
@@ -16,6 +19,11 @@ interface LinkStage {
     /** The stages are asked one after the other, until one denies. Those after an asynchronous one are asked on its thread. */
     default CompletionStage<AuthDecision> admit() {
         return CompletableFuture.completedFuture(AuthDecision.ALLOW);
+    }
+
+    /** Null leaves the decision to another stage. */
+    default @Nullable SiteClaim claim(SiteHolder holder) {
+        return null;
     }
 
     default void onConnected() {}

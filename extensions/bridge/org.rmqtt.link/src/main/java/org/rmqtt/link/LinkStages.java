@@ -11,6 +11,7 @@ final class LinkStages {
     /** Called on the connection's loop, before its CONNACK. */
     static List<LinkStage> of(LinkContext context, LinkPeer peer) {
         List<LinkStage> stages = new ArrayList<>();
+        stages.add(new HolderStage(context, peer));
         stages.add(new EchoFilter());
         stages.add(new RetainedLinkStage(context, peer));
         // last, since a stamp is lost with a message that a later stage refuses

@@ -3,6 +3,7 @@ package org.rmqtt.link;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.RouteListener;
 
@@ -27,6 +29,7 @@ final class LocalFilters implements RouteListener {
     private final NewFilters newFilters = new NewFilters();
 
     // guarded by this
+    private final Set<String> pinned = new HashSet<>();
     private @Nullable List<String> snapshot;
     private Map<String, Integer> changes = new HashMap<>();
     private long appliedIndex;
@@ -41,7 +44,9 @@ final class LocalFilters implements RouteListener {
 
     @Override
     public synchronized void reset(List<String> filters) {
-        snapshot = filters;
+        snapshot = pinned.isEmpty()
+                ? filters
+                : Stream.concat(filters.stream(), pinned.stream()).toList();
         changes.clear();
         newFilters.add(null);
     }
@@ -63,6 +68,13 @@ final class LocalFilters implements RouteListener {
     public synchronized void applied(long index) {
         appliedIndex = index;
         newFilters.applied(index);
+    }
+
+    /** A pinned filter counts as if it had a subscription. */
+    synchronized void pin(String filter, boolean isPinned) {
+        if (isPinned ? pinned.add(filter) : pinned.remove(filter)) {
+            changes.merge(filter, isPinned ? 1 : -1, Integer::sum);
+        }
     }
 
     /** Follows the filters within some topics for the connection with a client id, until {@link #unwatch}. */

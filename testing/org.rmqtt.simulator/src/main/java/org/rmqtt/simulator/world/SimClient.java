@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.QoS;
@@ -78,6 +79,7 @@ public final class SimClient {
     private int receiveMaximum;
     private long sessionExpirySeconds = LONG_SESSION_EXPIRY;
     private long willDelaySeconds;
+    private int heartbeats;
     private int maxQueued = LONG_QUEUE;
     private int maxInflight = 16;
     private Duration messageExpiry = Duration.ofMinutes(5);
@@ -301,6 +303,11 @@ public final class SimClient {
     public SimClient withMaxQueued(int messages) {
         maxQueued = messages;
         return this;
+    }
+
+    /** How many PUBACKs a link has got that only say that its messages are waiting. */
+    public int heartbeats() {
+        return heartbeats;
     }
 
     /** How many messages its session may queue. */
@@ -698,6 +705,8 @@ public final class SimClient {
             onSubscriptionAnswer(ack.reasons(), subscriptions::onSubAck);
         } else if (packet instanceof UnsubAck ack) {
             onSubscriptionAnswer(ack.reasons(), subscriptions::onUnsubAck);
+        } else if (packet instanceof PubAck ack && LinkIds.isLink(id) && !inFlight.containsKey(ack.packetId())) {
+            heartbeats++;
         } else if (packet instanceof PubAck ack) {
             onAnswer(expected(ack.packetId(), QoS.AT_LEAST_ONCE).publication, ack.reason());
             inFlight.remove(ack.packetId());

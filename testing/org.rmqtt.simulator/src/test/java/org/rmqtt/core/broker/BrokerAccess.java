@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.rmqtt.api.link.LinkGate;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
@@ -11,6 +12,9 @@ import org.rmqtt.api.security.ClientLimits;
 
 /** Does for scenarios what the components of this package do in a framework. */
 public final class BrokerAccess {
+    /** That of the links of {@link #admitLinks}. */
+    public static final Duration LINGER = Duration.ofSeconds(30);
+
     private BrokerAccess() {}
 
     /** The texts of the {@link MessageAlarms} of one kind. */
@@ -33,7 +37,17 @@ public final class BrokerAccess {
             public ClientLimits limits(ClientInfo client) {
                 return ClientLimits.NONE;
             }
+
+            @Override
+            public Duration linger(Origin origin) {
+                return LINGER;
+            }
         });
+    }
+
+    /** The sessions for which links wait. */
+    public static List<String> slowSubscribers(Broker broker) {
+        return List.copyOf(broker.routing().slow().clients());
     }
 
     /** Sets {@code mqtt.delayed_publish_max}; further messages are refused. */

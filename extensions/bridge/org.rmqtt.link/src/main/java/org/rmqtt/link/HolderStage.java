@@ -1,0 +1,44 @@
+package org.rmqtt.link;
+
+import org.rmqtt.api.link.SiteClaim;
+import org.rmqtt.api.link.SiteHolder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks {@link SiteNames} whether an accepted connection may have its link's name, and tells {@link SubscriberWaits} of it. */
+final class HolderStage implements LinkStage {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HolderStage.class);
+
+    private final LinkContext context;
+    private final LinkPeer peer;
+
+    HolderStage(LinkContext context, LinkPeer peer) {
+        this.context = context;
+        this.peer = peer;
+    }
+
+    @Override
+    public SiteClaim claim(SiteHolder holder) {
+        SiteIdentity site =
+                SiteIdentity.of(peer.connect().properties().userProperties()).orElse(null);
+        String address = peer.client().connection().remoteText();
+        SiteClaim claim = context.names().claim(peer.name(), peer.grant().duration("linger"), holder, site, address);
+        if (!peer.isControl() && claim instanceof SiteClaim.Accept accept && accept.replacesSite()) {
+            LOG.warn(
+                    "Link {} passes from the site at {} to {} at {}",
+                    peer.name(),
+                    holder.address(),
+                    site == null ? "a site of an earlier release" : "a site with other data",
+                    address);
+        }
+        return claim;
+    }
+
+    @Override
+    public void onConnected() {
+        if (!peer.isControl()) {
+            context.waits().connected(peer.name());
+        }
+    }
+}
