@@ -11,6 +11,7 @@ final class LinkStages {
     /** Called on the connection's loop, before its CONNACK. */
     static List<LinkStage> of(LinkContext context, LinkPeer peer) {
         List<LinkStage> stages = new ArrayList<>();
+        stages.add(new StatusGuard());
         stages.add(new HolderStage(context, peer));
         stages.add(new EchoFilter());
         stages.add(new RetainedLinkStage(context, peer));
@@ -20,7 +21,6 @@ final class LinkStages {
         } else if (Feature.of(peer.connect().properties().userProperties()).contains(Feature.INTEREST)) {
             stages.add(new InterestStamps(context.filters().cursor(Announcer.incoming(peer.grant(), peer.mapping()))));
         }
-        stages.add(new StatusGuard());
         return stages;
     }
 }
