@@ -98,6 +98,10 @@ record LinkRequest(CommandLineOptions node, ParseResult arguments) implements To
         for (String key : List.of("prefix", "server")) {
             options.add(key + "=" + arguments.matchedOptionValue("--" + key, ""));
         }
+        // what the JVM makes of bytes that the locale cannot decode
+        if (options.stream().anyMatch(option -> option.contains("\uFFFD"))) {
+            throw new IOException("non-ASCII topics require a UTF-8 locale; set LC_ALL=C.UTF-8");
+        }
         if (arguments.hasMatchedOption("--ca")) {
             String file = arguments.matchedOptionValue("--ca", Path.of("")).toString();
             String text = read(file);
