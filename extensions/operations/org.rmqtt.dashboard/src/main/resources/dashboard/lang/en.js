@@ -571,7 +571,7 @@ export const server = {
   bridgeIsDown: "bridge {0} is down: {1}",
   bridgeDeadLettersRetry: "bridge {0} has dead letters; retry or purge them",
   serverAcceptedNoMessage: "the server has accepted no message since it rejected one: {0}",
-  bridgeStoppedLoopServer: "bridge {0} has stopped a loop: the server subscribes to the same topics on this broker; use one two-way bridge or separate topics",
+  bridgeStoppedLoopServer: "bridge {0} has stopped a loop: the server gets the same topics from this broker, by a bridge or a link; use one two-way bridge or separate topics",
   queueFullRejectsPublishers: "queue {0} is full and rejects publishers",
   queueExceedsLimit: "queue {0} exceeds its limit: consumers publish to it while it is full, and pausing them would be a deadlock",
   queueOfExceedsLimit: "the queue of {0} exceeds its limit: consumers publish to it while it is full, and pausing them would be a deadlock",
@@ -772,6 +772,8 @@ export const server = {
   nameMadeLettersDigits: "a name made of letters, digits, - and _",
   // Bridges
   bridgesRequires: "bridges.{0} requires {1}",
+  linkHasNoTls: "{0} has no TLS, so the secret and the messages cross the network unencrypted",
+  hostNotInCertificate: "{0} is not among the names of the certificate ({1}), so the site will refuse it. Use one of them, or add the name: rmqttd cert renew DIR server --host {2}",
   connectionRefused: "connection refused",
   connectionLost: "connection lost",
   connectionTimedOutAfter: "connection timed out after {0} s",

@@ -13,7 +13,9 @@ import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const TONES = { connected: "good", down: "bad" };
-const LINK = "rmqtt-link";
+
+// The accepting side of a link has a queue, but no dead letters, filters or latency.
+const isAccepted = (row) => row.refused === undefined;
 
 function buttons(row) {
   const path = "/bridges/" + row.plugin + "/" + encodeURIComponent(row.name);
@@ -24,11 +26,11 @@ function buttons(row) {
     may("administer") && Boolean(kindOf(row.plugin)) && button("Edit", () => editBridge(row, path)),
     button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
     button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
-    row.queue_messages > 0 && backlogLink(row.sent === undefined ? { id: "$link/" + row.name } : { plugin: row.plugin, name: row.name }),
+    row.queue_messages > 0 && backlogLink({ plugin: row.plugin, name: row.name }),
     row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
-    row.queue_messages > 0 && row.sent !== undefined && skipButton(path),
+    row.queue_messages > 0 && !isAccepted(row) && skipButton(path),
     may("administer") && row.queue_messages > 0 && risky("Purge the queue", question, () => call("DELETE", path + "/queue")),
-    may("administer") && row.plugin !== LINK && risky("Delete", deletion, () => everywhere("DELETE", path)),
+    may("administer") && risky("Delete", deletion, () => everywhere("DELETE", path)),
   );
 }
 
@@ -36,10 +38,8 @@ function card(row) {
   const nodes = row.nodes.filter((node) => node.state !== "standby").map((node) => t("Node {0}", nodeName(node.node_id)));
   const isOut = !row.plugin.includes("ingress") || row.sent + row.queue_messages > 0;
   const oldest = row.queue_messages ? duration(1000 * row.queue_age_seconds) : null;
-  // The accepting side of a link has only its queue.
-  const isAccepted = row.sent === undefined;
   const unrouted = row.unrouted === undefined ? {} : { "Received without a subscriber": loss(row.unrouted) };
-  const queue = { "Queued messages": row.queue_messages, "Oldest message": oldest, Dropped: loss(row.dropped), ...unrouted };
+  const queue = { "Queued messages": row.queue_messages, "Oldest message": oldest, Sent: row.sent ?? 0, Received: row.received ?? 0, Dropped: loss(row.dropped), ...unrouted };
   return el(
     "article",
     { class: "card", "data-key": row.plugin + row.name },
@@ -47,7 +47,7 @@ function card(row) {
     row.awaiting_subscribers > 0 && el("p", {}, t("Incoming messages wait until their subscribers return.")),
     el("p", { class: "soft" }, [row.plugin, row.server, ...nodes].filter(Boolean).join(" · ")),
     row.last_error && el("p", { class: row.state === "down" ? "bad" : "soft" }, `${t("Last error")}, ${row.last_error_at}: ${fromServer(row.last_error)}`),
-    list("figures", isAccepted ? queue : {
+    list("figures", isAccepted(row) ? queue : {
       ...(isOut && { "Queued messages": row.queue_messages, Bytes: bytes(row.queue_bytes), "Oldest message": oldest, Sent: row.sent }),
       ...((!isOut || row.received > 0) && { Received: row.received }),
       "Messages/s": row.messages_per_second,
