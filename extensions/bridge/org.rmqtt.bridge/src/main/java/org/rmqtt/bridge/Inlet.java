@@ -99,6 +99,11 @@ public final class Inlet {
         take(arrival, Mapping.NONE, topic, qos, retain);
     }
 
+    /** Counts a message that is outside the bridge's topics. */
+    public void countFiltered() {
+        site.meters().add(Meters.Count.FILTERED, 1);
+    }
+
     /** The compiled expressions of an entry. */
     public Mapping mapping(Table entry) {
         return mappings.computeIfAbsent(entry.path(), path -> Mapping.of(entry));

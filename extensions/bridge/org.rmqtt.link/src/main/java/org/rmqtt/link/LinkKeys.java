@@ -136,10 +136,12 @@ public final class LinkKeys {
                 @MoreKeys.Key(name = "linger", absent = "30s", takes = @Takes(value = DURATION, from = "0", to = "1h")),
                 @MoreKeys.Key(
                         name = "in",
+                        description = "The topic filters that the other side may publish to, in its own topics.",
                         type = String[].class,
                         takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
                 @MoreKeys.Key(
                         name = "out",
+                        description = "The topic filters that the other side may receive, in its own topics.",
                         type = String[].class,
                         takes = @Takes(value = CHOICES, check = PlainFilter.class, expected = FILTER)),
                 @MoreKeys.Key(name = "paused", type = boolean.class, absent = "false"),

@@ -59,6 +59,13 @@ class LinkGrantsIT {
         return grant("raw", secret, "in = ['up/#', 'p2p/#']; out = ['" + out + "']; linger = '0'");
     }
 
+    private static String links(String keysOfSeven) {
+        String link = "[[links]]; server = '127.0.0.1:" + strictPort + "'; reconnect_interval = '300ms'; ";
+        return (link + "name = 'all'; password = 'a'; in = ['#']; " + link + "name = 'seven'; password = '7'; "
+                        + keysOfSeven)
+                .replace("; ", "\n");
+    }
+
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         strictPort = BrokerProcess.freePort();
@@ -88,14 +95,8 @@ class LinkGrantsIT {
                 .plugin("rmqtt-ban", "failed_logins = '20,1h'")
                 .plugin(PLUGIN, grants(raw("r", "down/#")));
         hub.start();
-        String link = "[[links]]\nserver = '127.0.0.1:" + strictPort + "'\nreconnect_interval = '300ms'\n";
         site = new Bridged(directory.resolve("site"));
-        site.builder()
-                .plugin("rmqtt-acl", "rules = [['allow', 'all']]")
-                .plugin(
-                        PLUGIN,
-                        link + "name = 'seven'\npassword = '7'\nin = ['commands/#']\nout = ['sensors/#']\n" + link
-                                + "name = 'all'\npassword = 'a'\nin = ['#']\n");
+        site.builder().plugin(PLUGIN, links("in = ['commands/#']; out = ['sensors/#']"));
         site.start();
     }
 
@@ -133,6 +134,29 @@ class LinkGrantsIT {
 
     @Test
     @Order(2)
+    void theSitesOwnTopicsBoundWhatWasQueuedOnEitherSide() throws Exception {
+        try (Peer office = Peer.of(5, "office").connect(hub.port());
+                Peer machine = Peer.of(5, "machine").connect(site.port())) {
+            office.subscribe("plants/7/sensors/#", 1);
+            machine.subscribe("commands/#", 1);
+            awaitRoute(site.api, "seven", "sensors/1", true);
+            awaitRoute(hub.api, "seven", "plants/7/commands/1", true);
+            site.process.plugin(PLUGIN, links("in = ['commands/#']; out = ['sensors/#']; paused = true"));
+            await(site.api, "seven", "state", "paused");
+            for (int i = 1; i <= 2; i++) {
+                machine.publish("sensors/" + i, 1, "");
+                office.publish("plants/7/commands/" + i, 1, "");
+            }
+            site.process.plugin(PLUGIN, links("in = ['commands/2']; out = ['sensors/2']"));
+
+            assertThat(office.take().topic()).isEqualTo("plants/7/sensors/2");
+            assertThat(machine.take().topic()).isEqualTo("commands/2");
+            await(site.api, "seven", row -> row.get("filtered").getAsLong() > 0);
+        }
+    }
+
+    @Test
+    @Order(3)
     void aGrantOfAllTopicsWorksWithARuleAgainstTheirFilter() throws Exception {
         try (Peer office = Peer.of(5, "office").connect(hub.port());
                 Peer reader = Peer.of(5, "reader").connect(site.port())) {
@@ -145,7 +169,7 @@ class LinkGrantsIT {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void noDetourLeadsOutOfTheGrantAndTheUserNameGivesNothing() throws Exception {
         assertThat(asRaw("7").refused(strictPort).at(1)).isEqualTo(BAD_PASSWORD);
         assertThat(Peer.of(5, "device")
@@ -179,7 +203,7 @@ class LinkGrantsIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void aNarrowedGrantWithholdsWhatWasInFlightAndANewSecretKeepsTheQueue() throws Exception {
         try (Peer office = Peer.of(5, "office").connect(hub.port())) {
             int inFlight;
@@ -206,7 +230,7 @@ class LinkGrantsIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void onlyAManualBanOrAStoppedPluginKeepsALinkOut() throws Exception {
         Peer.Setup bySecret = Peer.of(5, "$link/seven/1").credentials("", "7");
         Peer.Setup byUser = Peer.of(5, "$link/named").credentials("named", "any");

@@ -302,6 +302,9 @@ final class Receiving implements HeldMessages.Receiver {
         ids.removeIf(id -> carriers.values().stream().noneMatch(rule -> id.equals(rule.subscriptionId())));
         Arrival arrival = inlet.arrival(topic, ByteBufUtil.getBytes(packet.payload()), clientId);
         arrival.byMqtt(Packets.of(properties), settings.has("username") ? settings.text("username") : null, server);
+        if (handler != null && !hasRuleFor(topic)) {
+            inlet.countFiltered();
+        }
         carriers.forEach((rule, carrier) -> {
             if (rule.matches(topic)
                     && (ids.isEmpty() || ids.contains(carrier.subscriptionId()))
@@ -316,6 +319,15 @@ final class Receiving implements HeldMessages.Receiver {
             }
         });
         loops.received(topic, arrival.payload(), inlet);
+    }
+
+    private boolean hasRuleFor(String topic) {
+        for (InRule rule : carriers.keySet()) {
+            if (rule.matches(topic)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Before the first SUBACK, a superseded message is one that the session had queued: subscribers get it, but it is not retained. */
