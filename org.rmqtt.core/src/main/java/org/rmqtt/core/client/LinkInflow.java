@@ -20,7 +20,7 @@ final class LinkInflow {
     /** No release of the dialing side uses this packet identifier for a message. Its PUBACK only restarts that side's timeout. */
     private static final int HEARTBEAT_PACKET_ID = 0xF000;
 
-    private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ClientConnection client;
     private final LoopContext context;
@@ -29,7 +29,6 @@ final class LinkInflow {
     LinkInflow(ClientConnection client) {
         this.client = client;
         this.context = client.context();
-        this.heartbeatNanos = context.env().nanoTime();
     }
 
     private boolean isFromLink(Message message) {
@@ -47,13 +46,17 @@ final class LinkInflow {
                 || (gate != null && gate.call(each -> each.awaitsSubscriber(message), false));
     }
 
-    /** Holds the connection while a message must wait, and then runs an action; never if the connection ends first. */
+    /**
+     * Holds the connection while a message must wait, and then runs an action; never if the connection ends first. A plug-in that is
+     * stopping ends the connection, and not the wait.
+     */
     void await(Message message, Runnable then) {
+        heartbeatNanos = context.env().nanoTime();
         client.backpressure()
                 .awaitCapacity(
                         () -> {
                             heartbeat();
-                            return mustWait(message);
+                            return context.services().hooks().linkGate() == null || mustWait(message);
                         },
                         then);
     }

@@ -4,6 +4,7 @@ import java.lang.reflect.Proxy;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
+import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
@@ -50,6 +51,19 @@ public final class TestHooks {
         HookRegistrar registrar = new HookRegistrar(() -> hooks, answering(BundleContext.class, bundle));
         registrar.addTenantResolver(reference, resolver);
         registrar.removeTenantResolver(reference, resolver);
+    }
+
+    /** Registers a link gate, and returns what unregisters it. */
+    @SuppressWarnings("unchecked")
+    public static Runnable register(Hooks hooks, LinkGate gate) {
+        Bundle bundle = answering(Bundle.class, "test");
+        ServiceReference<LinkGate> reference = (ServiceReference<LinkGate>) Proxy.newProxyInstance(
+                ServiceReference.class.getClassLoader(),
+                new Class<?>[] {ServiceReference.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("equals") ? (Object) (proxy == arguments[0]) : bundle);
+        hooks.linkGates().add(reference, gate);
+        return () -> hooks.linkGates().remove(reference);
     }
 
     private static <T> T answering(Class<T> type, Object answer) {
