@@ -21,8 +21,9 @@ public interface LinkQueues {
      * @param queue the link's name and limits. Its filters are the topics that may be queued, with the prefix and without a tenant. With none,
      *     the queue accepts nothing, but keeps its messages and its interest
      * @param prefix what the link's topics begin with on this side; the interest follows a change of it
+     * @param followsBroker whether the broker's policy for full queues applies instead of that of {@code queue}
      */
-    record Grant(FeedSettings queue, String prefix) {}
+    record Grant(FeedSettings queue, String prefix, boolean followsBroker) {}
 
     /**
      * The queue of an accepted link.

@@ -2,6 +2,7 @@ package org.rmqtt.core.feed;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.link.LinkQueues;
-import org.rmqtt.core.cluster.Views;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.node.StateReader;
@@ -122,8 +123,16 @@ public final class NodeLinkQueues implements LinkQueues {
                             ReplyHandler.NONE);
             return;
         }
-        queue.adjustInterest(then -> states.read(state -> Views.subscriptions(state, session.clientId()))
+        queue.adjustInterest(then -> states.read(state -> subscriptions(state.client(session.clientId())))
                 .whenCompleteAsync((subscriptions, failure) -> then.accept(subscriptions), session.loop()));
+    }
+
+    private static Map<String, SubscriptionOptions> subscriptions(@Nullable ClientRecord client) {
+        Map<String, SubscriptionOptions> all = new LinkedHashMap<>();
+        if (client != null) {
+            client.subscriptions().forEach(each -> all.put(each.text(), each.options()));
+        }
+        return all;
     }
 
     private static boolean isResident(Session session) {

@@ -112,7 +112,7 @@ public final class FeedQueue implements QueuePolicy {
         if (whenFull == null) {
             return Math.max(ofConnection, GrantedQueue.DEFAULT_MAX_MESSAGES);
         }
-        return whenFull == WhenFull.REJECT ? Integer.MAX_VALUE : maxMessages;
+        return whenFull() == WhenFull.REJECT ? Integer.MAX_VALUE : maxMessages;
     }
 
     @Override
@@ -127,7 +127,7 @@ public final class FeedQueue implements QueuePolicy {
 
     @Override
     public WhenFull whenFull() {
-        return whenFull;
+        return granted == null ? whenFull : granted.whenFull();
     }
 
     /** Null unless it is a work queue. */
@@ -144,7 +144,8 @@ public final class FeedQueue implements QueuePolicy {
     public double usage() {
         long messages = (long) outbound.queued() + (leases == null ? 0 : leases.size());
         long bytes = outbound.queue().bytes() + (leases == null ? 0 : leases.bytes());
-        double own = Math.max((double) messages / maxMessages, (double) bytes / maxBytes);
+        int limit = granted != null && whenFull == null ? outbound.maxQueued() : maxMessages;
+        double own = Math.max((double) messages / limit, (double) bytes / maxBytes);
         return messages == 0 ? 0 : Math.max(own, outbound.capacity().quotaUsage());
     }
 
@@ -187,7 +188,7 @@ public final class FeedQueue implements QueuePolicy {
         boolean goesOn = true;
         while (goesOn) {
             // leased messages are never dropped, so they have limits of their own
-            boolean hasRoom = whenFull == WhenFull.REJECT || leases.size() < maxMessages && leases.bytes() < maxBytes;
+            boolean hasRoom = whenFull() == WhenFull.REJECT || leases.size() < maxMessages && leases.bytes() < maxBytes;
             goesOn = prune() && hasRoom && leases.leaseNext();
         }
     }
@@ -226,7 +227,7 @@ public final class FeedQueue implements QueuePolicy {
     public boolean admits(Queued entry) {
         return !entry.isBestEffort()
                 || outbound.queue().inMemory() < MOST_IN_MEMORY
-                        && (whenFull != WhenFull.REJECT || usage() < 1)
+                        && (whenFull() != WhenFull.REJECT || usage() < 1)
                         && (entry.stored() == null || !outbound.session().rejectsPublishers())
                         && outbound.queue().bytes() + bytesOf(entry.message()) <= maxBytes;
     }
@@ -264,7 +265,7 @@ public final class FeedQueue implements QueuePolicy {
     }
 
     private boolean isTooLarge() {
-        return outbound.queue().bytes() > maxBytes && whenFull != WhenFull.REJECT;
+        return outbound.queue().bytes() > maxBytes && whenFull() != WhenFull.REJECT;
     }
 
     /** Drops from the head what is too much or too old; tells whether the head is to be sent. */

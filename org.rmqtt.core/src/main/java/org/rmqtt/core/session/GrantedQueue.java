@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.mqtt.Message;
@@ -85,6 +85,16 @@ public final class GrantedQueue {
         return isRetired && !session.isOnline() && queue.view().messages() == 0;
     }
 
+    /** Null if the grant is not known, unless the broker rejects publishers: then nothing is dropped meanwhile. */
+    @Nullable
+    WhenFull whenFull() {
+        WhenFull ofBroker = client.whenFull();
+        if (grant == null) {
+            return ofBroker == WhenFull.REJECT ? ofBroker : null;
+        }
+        return grant.followsBroker() ? ofBroker : grant.queue().whenFull();
+    }
+
     private boolean accepts() {
         return !isRetired && (grant == null || !grant.queue().filters().isEmpty());
     }
@@ -123,19 +133,17 @@ public final class GrantedQueue {
      *
      * @param reader passes the session's subscriptions to its argument, on the session's loop; null if they cannot be read
      */
-    public void adjustInterest(Consumer<Consumer<@Nullable List<RouteView>>> reader) {
+    public void adjustInterest(Consumer<Consumer<@Nullable Map<String, SubscriptionOptions>>> reader) {
         Adjusted target = target();
         if (isAdjusting || target == null || target.equals(adjusted)) {
             return;
         }
         isAdjusting = true;
-        reader.accept(subscriptions -> {
-            if (subscriptions == null || session.isEnded() || !target.equals(target())) {
+        reader.accept(present -> {
+            if (present == null || session.isEnded() || !target.equals(target())) {
                 isAdjusting = false;
                 return;
             }
-            Map<String, SubscriptionOptions> present = new LinkedHashMap<>();
-            subscriptions.forEach(each -> present.put(each.text(), each.options()));
             Map<String, SubscriptionOptions> wanted = wanted(present, target);
             submit(
                     target,

@@ -164,10 +164,7 @@ public final class LinkKeys {
                         name = "queue.max_size",
                         absent = "1GB",
                         takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
-                @MoreKeys.Key(
-                        name = "queue.when_full",
-                        absent = "drop_oldest",
-                        takes = @Takes(words = {"drop_oldest", "reject"}))
+                @MoreKeys.Key(name = "queue.when_full", takes = @Takes(words = {"drop_oldest", "reject"}))
             })
     interface Grants {}
 

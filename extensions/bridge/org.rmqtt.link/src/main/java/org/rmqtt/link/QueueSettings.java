@@ -1,7 +1,6 @@
 package org.rmqtt.link;
 
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -50,7 +49,10 @@ final class QueueSettings {
                         grant.size("queue.max_size"),
                         grant.duration("queue.max_age"),
                         false,
-                        WhenFull.valueOf(grant.text("queue.when_full").toUpperCase(Locale.ROOT))),
-                mapping.prefix());
+                        grant.text("queue.when_full").equalsIgnoreCase("reject")
+                                ? WhenFull.REJECT
+                                : WhenFull.DROP_OLDEST),
+                mapping.prefix(),
+                !grant.has("queue.when_full"));
     }
 }

@@ -40,7 +40,7 @@ class LinkQueueTest extends ClusterScenario {
     }
 
     private void configure(FeedSettings queue, String prefix) {
-        configure(List.of(new LinkQueues.Grant(queue, prefix)));
+        configure(List.of(new LinkQueues.Grant(queue, prefix, false)));
     }
 
     private void configure(List<LinkQueues.Grant> grants) {
@@ -139,6 +139,17 @@ class LinkQueueTest extends ClusterScenario {
         assertThat(sensor.acknowledged()).extracting(SimClient.Published::text).containsExactly("m0", "m1", "m3");
         connect(site, 1);
         expect(site, "m0", "m1", "m3");
+    }
+
+    @Test
+    void aGrantWithoutAPolicyFollowsThatOfTheBroker() {
+        startOutage(1, grant(2, "a/#"));
+        broker(1).registry().setWhenFull(WhenFull.REJECT);
+        configure(List.of(new LinkQueues.Grant(grant(2, "a/#"), "", true)));
+        send("a/x", 0, 3);
+        assertThat(sensor.acknowledged()).hasSize(2);
+        connect(site, 1);
+        expect(site, "m0", "m1");
     }
 
     @Test
