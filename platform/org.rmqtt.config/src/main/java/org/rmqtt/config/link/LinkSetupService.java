@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.config.cluster.ClusterSettings;
 import org.rmqtt.config.sync.NodeProperties;
 import org.rmqtt.support.link.LinkCommand;
+import org.rmqtt.support.link.LinkRequests;
 import org.rmqtt.support.link.LinkSetup;
 
 /** Sets up links on this node, for the HTTP API and for {@code rmqttd link}, which reaches it through the shell. */
@@ -37,7 +38,7 @@ public final class LinkSetupService implements LinkSetup {
     public Granted add(String author, Request request) throws IOException {
         turn.acquireUninterruptibly();
         try {
-            return new LinkEditor(new RunningNode(node, cluster, main, author)).add(request);
+            return LinkRequests.add(new RunningNode(node, cluster, main, author), request);
         } finally {
             turn.release();
         }
@@ -47,7 +48,7 @@ public final class LinkSetupService implements LinkSetup {
     public String linksetup(String... words) throws IOException {
         turn.acquireUninterruptibly();
         try {
-            return LinkTool.execute(
+            return LinkRequests.execute(
                     new RunningNode(node, cluster, main, "(shell)"), LinkCommand.decode(List.of(words)));
         } finally {
             turn.release();

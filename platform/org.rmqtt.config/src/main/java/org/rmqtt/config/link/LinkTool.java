@@ -6,9 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.support.link.LinkCommand;
-import org.rmqtt.support.link.LinkSetup;
+import org.rmqtt.support.link.LinkRequests;
+import org.rmqtt.support.link.LinkStore;
 
-/** Executes the commands of {@code rmqttd link}. */
+/** Executes {@code rmqttd link} without the framework. */
 public final class LinkTool {
     private static final int FIRST_WORD = 4;
 
@@ -26,41 +27,8 @@ public final class LinkTool {
                 List.of(arguments[2].split(",", -1)),
                 arguments[3].isEmpty() ? null : arguments[3]);
         LinkStore store = new StoppedNode(catalog, Path.of(arguments[0]), Path.of(arguments[1]));
-        out.print(execute(store, LinkCommand.decode(List.of(arguments).subList(FIRST_WORD, arguments.length))));
+        out.print(LinkRequests.execute(
+                store, LinkCommand.decode(List.of(arguments).subList(FIRST_WORD, arguments.length))));
         return 0;
-    }
-
-    /** Gives the answer that {@link LinkCommand} describes. */
-    static String execute(LinkStore store, LinkCommand command) throws IOException {
-        LinkEditor editor = new LinkEditor(store);
-        boolean replaces = !command.value("replace").isEmpty();
-        String siteFile = "";
-        try {
-            switch (command.verb()) {
-                case "add" ->
-                    siteFile = editor.add(new LinkSetup.Request(
-                                    command.value("name"),
-                                    command.values("in"),
-                                    command.values("out"),
-                                    command.value("prefix"),
-                                    command.value("server"),
-                                    command.value("ca"),
-                                    replaces))
-                            .siteFile();
-                case "join" -> editor.join(command.value("name"), command.value("text"), replaces);
-                case "remove" -> editor.remove(command.value("name"));
-                default -> throw new IllegalArgumentException("unknown command link " + command.verb());
-            }
-        } catch (IllegalArgumentException e) {
-            return line(LinkCommand.ERROR + e.getMessage());
-        }
-        StringBuilder answer = new StringBuilder();
-        editor.summary().forEach(sentence -> answer.append(line(sentence)));
-        editor.warnings().forEach(warning -> answer.append(line(LinkCommand.WARNING + warning)));
-        return answer + "\n" + siteFile;
-    }
-
-    private static String line(String text) {
-        return text.replaceAll("\\p{Cntrl}", " ") + "\n";
     }
 }

@@ -12,11 +12,12 @@ import java.util.function.UnaryOperator;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigFile;
-import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.cluster.ClusterSettings;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.Section;
 import org.rmqtt.config.sync.NodeProperties;
+import org.rmqtt.support.link.LinkStore;
 
 /**
  * The configuration of this node. In a Raft cluster, changes go through the log.
@@ -33,8 +34,12 @@ record RunningNode(NodeProperties node, ClusterSettings cluster, @Nullable Strin
     }
 
     @Override
-    public PluginCatalog catalog() {
-        return node.catalog();
+    public void requireValid(String plugin, String key, Object value) {
+        Section section = node.catalog().of(plugin);
+        if (section == null) {
+            throw new IllegalArgumentException("the plug-in " + plugin + " is not installed");
+        }
+        section.convert(key, value);
     }
 
     @Override
@@ -42,20 +47,21 @@ record RunningNode(NodeProperties node, ClusterSettings cluster, @Nullable Strin
         return ConfigFile.beside(main, name);
     }
 
-    private Map<String, Object> values() {
-        return properties().getOrDefault(LinkEditor.PID, Map.of());
+    private Map<String, Object> values(String plugin) {
+        return properties().getOrDefault(KeyCatalog.pid(plugin), Map.of());
     }
 
     @Override
-    public String change(UnaryOperator<Map<String, Object>> edit, List<String> warnings) throws IOException {
-        if (!cluster.requiresLog(ClusterConfig.SETTINGS, LinkIds.PLUGIN + "/")) {
-            String place = node.changeWithSecrets(LinkEditor.PID, edit.apply(values()));
+    public String change(String plugin, UnaryOperator<Map<String, Object>> edit, List<String> warnings)
+            throws IOException {
+        if (!cluster.requiresLog(ClusterConfig.SETTINGS, plugin + "/")) {
+            String place = node.changeWithSecrets(KeyCatalog.pid(plugin), edit.apply(values(plugin)));
             if (listsCluster()) {
                 warnings.add("the cluster does not replicate this configuration now, so only this node was changed");
             }
             return place;
         }
-        long version = await(cluster.update(author, LinkIds.PLUGIN, () -> edit.apply(values())));
+        long version = await(cluster.update(author, plugin, () -> edit.apply(values(plugin))));
         try {
             await(cluster.whenApplied(version));
         } catch (IOException e) {
@@ -71,9 +77,9 @@ record RunningNode(NodeProperties node, ClusterSettings cluster, @Nullable Strin
     }
 
     @Override
-    public void startPlugin() throws IOException {
-        Map<String, String> start = Map.of(LinkIds.PLUGIN, "true");
-        if (cluster.requiresLog(ClusterConfig.PLUGINS, LinkIds.PLUGIN)) {
+    public void startPlugin(String plugin) throws IOException {
+        Map<String, String> start = Map.of(plugin, "true");
+        if (cluster.requiresLog(ClusterConfig.PLUGINS, plugin)) {
             await(cluster.change(author, ClusterConfig.PLUGINS, start).thenCompose(cluster::whenApplied));
         } else {
             await(cluster.changeHere(ClusterConfig.PLUGINS, start));

@@ -10,13 +10,15 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigFile;
-import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.Section;
 import org.rmqtt.config.sync.ConfigFiles;
 import org.rmqtt.config.sync.ConfigStore;
 import org.rmqtt.config.sync.UsabilityCheck;
 import org.rmqtt.support.backup.FileTrees;
+import org.rmqtt.support.link.LinkStore;
 
 /** The files of a node that does not run, changed as the node itself would change them. */
 final class StoppedNode implements LinkStore {
@@ -34,7 +36,7 @@ final class StoppedNode implements LinkStore {
         this.dataDir = dataDir;
         ConfigFiles files = new ConfigFiles(main, dataDir, System.getenv(), Map.of(), ignoredFile -> {});
         try {
-            store = new ConfigStore(new UsabilityCheck(catalog, files, LinkIds.PLUGIN::equals), dataDir, any -> true);
+            store = new ConfigStore(new UsabilityCheck(catalog, files, any -> true), dataDir, any -> true);
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -46,8 +48,12 @@ final class StoppedNode implements LinkStore {
     }
 
     @Override
-    public PluginCatalog catalog() {
-        return catalog;
+    public void requireValid(String plugin, String key, Object value) {
+        Section section = catalog.of(plugin);
+        if (section == null) {
+            throw new IllegalArgumentException("the plug-in " + plugin + " is not installed");
+        }
+        section.convert(key, value);
     }
 
     @Override
@@ -56,11 +62,12 @@ final class StoppedNode implements LinkStore {
     }
 
     @Override
-    public String change(UnaryOperator<Map<String, Object>> edit, List<String> warnings) throws IOException {
+    public String change(String plugin, UnaryOperator<Map<String, Object>> edit, List<String> warnings)
+            throws IOException {
         String place = store.changeWithSecrets(
-                LinkEditor.PID, edit.apply(properties().getOrDefault(LinkEditor.PID, Map.of())));
+                KeyCatalog.pid(plugin), edit.apply(properties().getOrDefault(KeyCatalog.pid(plugin), Map.of())));
         handOverOverrides();
-        if (started().stream().anyMatch(plugin -> plugin.startsWith("rmqtt-cluster-"))) {
+        if (started().stream().anyMatch(name -> name.startsWith("rmqtt-cluster-"))) {
             warnings.add("no node runs on " + dataDir + ", so only this node of the cluster was changed. Copy the"
                     + " changes to the other nodes. On a running node, this command changes all nodes");
         }
@@ -72,20 +79,18 @@ final class StoppedNode implements LinkStore {
     }
 
     @Override
-    public void startPlugin() throws IOException {
-        if (started().contains(LinkIds.PLUGIN)) {
+    public void startPlugin(String plugin) throws IOException {
+        if (started().contains(plugin)) {
             return;
         }
         Map<String, Object> lists = new HashMap<>();
-        if (names(LISTED).noneMatch(LinkIds.PLUGIN::equals)) {
-            lists.put(
-                    LISTED,
-                    Stream.concat(names(LISTED), Stream.of(LinkIds.PLUGIN)).toList());
+        if (names(LISTED).noneMatch(plugin::equals)) {
+            lists.put(LISTED, Stream.concat(names(LISTED), Stream.of(plugin)).toList());
         }
-        if (names(DISABLED).anyMatch(LinkIds.PLUGIN::equals)) {
+        if (names(DISABLED).anyMatch(plugin::equals)) {
             lists.put(
                     DISABLED,
-                    names(DISABLED).filter(name -> !name.equals(LinkIds.PLUGIN)).toList());
+                    names(DISABLED).filter(name -> !name.equals(plugin)).toList());
         }
         store.change(Catalog.PLUGINS_PID, lists);
         handOverOverrides();

@@ -1,2 +1,2 @@
-/** {@code rmqttd link} and {@code POST /links}: adds links to the configuration of a running or stopped node, and removes them. */
+/** Gives {@code org.rmqtt.support.link} the configuration of a running or stopped node. */
 package org.rmqtt.config.link;

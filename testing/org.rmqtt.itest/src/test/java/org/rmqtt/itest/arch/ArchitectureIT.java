@@ -324,7 +324,7 @@ class ArchitectureIT {
                 .resideInAPackage("org.rmqtt.config..")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("org\\.rmqtt\\.(?!(api|config|support.toml|support.jar)\\.).*")
+                .haveNameMatching("org\\.rmqtt\\.(?!(api|config|support.(toml|jar|link|file|backup))\\.).*")
                 .check(ALL);
     }
 
@@ -372,7 +372,7 @@ class ArchitectureIT {
         "core.., state|wire",
         "cluster.grpc.., ''",
         "cluster.raft.., support.file|lib.ratis",
-        "http.api.., support.backup|support.jar|support.hash|support.login",
+        "http.api.., support.backup|support.jar|support.hash|support.login|support.link",
         "message.storage.., session.storage|wire",
         "bridge, bridge.settings|expression",
         "bridge.settings, expression"

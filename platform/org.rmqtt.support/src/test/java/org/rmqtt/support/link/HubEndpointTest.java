@@ -1,4 +1,4 @@
-package org.rmqtt.config.link;
+package org.rmqtt.support.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -17,13 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.PluginCatalog;
-import org.rmqtt.test.support.SourceTree;
 
 /** The listeners' certificate has the name {@code server}. */
 class HubEndpointTest implements LinkStore {
-    private static final Path SAMPLES = SourceTree.root().resolve("org.rmqtt.api/src/test/resources/org/rmqtt/api/tls");
+    private static final Path SAMPLES = Path.of("../../org.rmqtt.api/src/test/resources/org/rmqtt/api/tls");
 
     private final Map<String, Map<String, Object>> properties = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
@@ -43,7 +40,7 @@ class HubEndpointTest implements LinkStore {
     }
 
     private void listen(String name, Map<String, Object> keys) {
-        properties.put(Catalog.LISTENER_PID + "~" + name, keys);
+        properties.put(LinkStore.LISTENER_PID + "~" + name, keys);
     }
 
     private static String sample(String name) throws IOException {
@@ -110,17 +107,17 @@ class HubEndpointTest implements LinkStore {
     }
 
     @Override
-    public PluginCatalog catalog() {
+    public void requireValid(String plugin, String key, Object value) {
         throw new AssertionError("an address needs no keys of plug-ins");
     }
 
     @Override
-    public String change(UnaryOperator<Map<String, Object>> edit, List<String> ignored) {
+    public String change(String plugin, UnaryOperator<Map<String, Object>> edit, List<String> ignored) {
         throw new AssertionError("an address changes nothing");
     }
 
     @Override
-    public void startPlugin() {
+    public void startPlugin(String plugin) {
         throw new AssertionError("an address starts nothing");
     }
 }

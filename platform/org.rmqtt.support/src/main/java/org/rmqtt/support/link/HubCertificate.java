@@ -1,4 +1,4 @@
-package org.rmqtt.config.link;
+package org.rmqtt.support.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

@@ -1,4 +1,4 @@
-package org.rmqtt.config.link;
+package org.rmqtt.support.link;
 
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package org.rmqtt.config.link;
+package org.rmqtt.support.link;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.config.key.Catalog;
 
 /**
  * How a site reaches this broker.
@@ -107,7 +106,7 @@ record HubEndpoint(String server, HubCertificate.Trust trust) {
 
     /** The best listener for a site; {@code kind} may be empty. */
     private static Optional<Listener> listener(LinkStore store, String kind, @Nullable String port) {
-        String prefix = Catalog.LISTENER_PID + "~";
+        String prefix = LinkStore.LISTENER_PID + "~";
         return store.properties().entrySet().stream()
                 .filter(each -> each.getKey().startsWith(prefix))
                 .map(each -> new Listener(each.getKey().substring(prefix.length()), each.getValue()))

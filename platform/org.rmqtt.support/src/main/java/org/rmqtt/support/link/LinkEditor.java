@@ -1,4 +1,4 @@
-package org.rmqtt.config.link;
+package org.rmqtt.support.link;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -11,20 +11,19 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.link.LinkIds;
-import org.rmqtt.config.key.Section;
-import org.rmqtt.config.load.TablePath;
-import org.rmqtt.support.link.LinkSetup;
 import org.rmqtt.support.link.LinkSetup.NameInUseException;
 import org.rmqtt.support.toml.Canonical;
 
 /** Adds and removes the tables of {@code rmqtt-link}. Callers take turns. An invalid request throws an {@link IllegalArgumentException}. */
 final class LinkEditor {
-    static final String PID = KeyCatalog.pid(LinkIds.PLUGIN);
+    private static final String PID = KeyCatalog.pid(LinkIds.PLUGIN);
 
     private static final String LINKS = "links";
     private static final String GRANTS = "grants";
@@ -85,6 +84,7 @@ final class LinkEditor {
         keys.forEach((key, value) -> requireValid(GRANTS, key, value));
         Map<String, Object> grant = new LinkedHashMap<>();
         String place = store.change(
+                LinkIds.PLUGIN,
                 values -> {
                     Entry entry = entryFor(values, GRANTS, request.name());
                     if (!entry.values.isEmpty() && !request.replaces()) {
@@ -146,6 +146,7 @@ final class LinkEditor {
             return;
         }
         String place = store.change(
+                LinkIds.PLUGIN,
                 values -> {
                     Entry entry = entryFor(values, LINKS, name);
                     if (!entry.values.isEmpty() && !replaces) {
@@ -169,6 +170,7 @@ final class LinkEditor {
     /** Removes a link or a grant. */
     void remove(String name) throws IOException {
         String place = store.change(
+                LinkIds.PLUGIN,
                 values -> {
                     Map<String, Object> changes = new LinkedHashMap<>();
                     Stream.of(LINKS, GRANTS)
@@ -185,9 +187,22 @@ final class LinkEditor {
         summary.add("Removed the link " + name + " from " + place);
     }
 
+    private static SortedMap<Integer, Map<String, Object>> tables(Map<String, Object> values, String list) {
+        Pattern inList = Pattern.compile(list + "\\.(\\d{1,9})\\.(.+)");
+        SortedMap<Integer, Map<String, Object>> tables = new TreeMap<>();
+        values.forEach((path, value) -> {
+            Matcher parts = inList.matcher(path);
+            if (parts.matches()) {
+                tables.computeIfAbsent(Integer.valueOf(parts.group(1)), index -> new TreeMap<>())
+                        .put(parts.group(2), value);
+            }
+        });
+        return tables;
+    }
+
     private static Stream<Entry> named(Map<String, Object> values, String list, String name) {
-        return TablePath.tables(values, list).entrySet().stream()
-                .filter(table -> name.equals(String.valueOf(table.getValue().get(TablePath.NAME))))
+        return tables(values, list).entrySet().stream()
+                .filter(table -> name.equals(String.valueOf(table.getValue().get("name"))))
                 .map(table -> new Entry(list, table.getKey(), table.getValue()));
     }
 
@@ -201,7 +216,7 @@ final class LinkEditor {
                             : "this broker grants a link named " + name
                                     + "; run this command at the site, or select the site's rmqtt.toml with -f");
         }
-        SortedMap<Integer, Map<String, Object>> tables = TablePath.tables(values, list);
+        SortedMap<Integer, Map<String, Object>> tables = tables(values, list);
         return named(values, list, name)
                 .filter(Entry::isEnabled)
                 .findFirst()
@@ -210,11 +225,9 @@ final class LinkEditor {
     }
 
     private void requireValid(String list, String key, Object value) {
-        Section section = Optional.ofNullable(store.catalog().of(LinkIds.PLUGIN))
-                .orElseThrow(() -> new IllegalArgumentException("the plug-in rmqtt-link is not installed"));
         String table = list + ".0.";
         try {
-            section.convert(table + key, value);
+            store.requireValid(LinkIds.PLUGIN, table + key, value);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(String.valueOf(e.getMessage()).replace(table, ""), e);
         }
@@ -223,7 +236,7 @@ final class LinkEditor {
     /** The table has been saved, so a failure here must not cost the caller the secret. */
     private void startPlugin() {
         try {
-            store.startPlugin();
+            store.startPlugin(LinkIds.PLUGIN);
         } catch (IOException | IllegalArgumentException e) {
             warnings.add("failed to start rmqtt-link; add it to plugins.default_startups: " + e.getMessage());
         }

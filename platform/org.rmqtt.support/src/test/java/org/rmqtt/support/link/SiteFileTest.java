@@ -1,4 +1,4 @@
-package org.rmqtt.config.link;
+package org.rmqtt.support.link;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,0 +1,34 @@
+package org.rmqtt.support.link;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** The configuration that links are set up in. Calls block. */
+public interface LinkStore {
+    /** With a tilde and a name, the PID of a listener. */
+    String LISTENER_PID = "org.rmqtt.transport.listener";
+
+    /** The properties by PID. */
+    Map<String, Map<String, Object>> properties();
+
+    /** Throws an {@link IllegalArgumentException} unless a key of a plug-in accepts a value. */
+    void requireValid(String plugin, String key, Object value);
+
+    /** The file that a setting names. */
+    Path file(String name);
+
+    /**
+     * Changes keys of a plug-in, either all or none.
+     *
+     * @param edit gives the changes for the current values; a null value removes its key
+     * @param warnings gets what the operator still has to do
+     * @return where the changes are, such as the name of a file
+     */
+    String change(String plugin, UnaryOperator<Map<String, Object>> edit, List<String> warnings) throws IOException;
+
+    /** Starts a plug-in, now and after each restart. */
+    void startPlugin(String plugin) throws IOException;
+}
