@@ -47,6 +47,7 @@ final class NodeRetainedState implements RetainedState {
         return broker.retained().isAvailable()
                 && broker.retained().isComplete()
                 && !storage.awaitsRecovery()
+                && broker.feeds().begun().toCompletableFuture().isDone()
                 && broker.cluster().isSettled();
     }
 
@@ -123,7 +124,7 @@ final class NodeRetainedState implements RetainedState {
         if (!broker.env().await(result, TIMEOUT_MILLIS) || result.isCompletedExceptionally()) {
             throw new IllegalStateException("the broker has not responded");
         }
-        return result.join();
+        return broker.env().join(result);
     }
 
     @Override
