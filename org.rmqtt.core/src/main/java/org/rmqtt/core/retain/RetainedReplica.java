@@ -305,6 +305,8 @@ public final class RetainedReplica {
             if (!isNews(offer.topic(), slot, theirs) || adopts(slot, theirs, offer.number(), offer.createdMillis())) {
                 return false;
             }
+            // no link's queue gets it
+            table.silentChanges().add(offer.topic(), "");
             // a message that will be refused is worth its transfer only
             // if that removes an outdated one, or if its version is remembered
             return slot != null

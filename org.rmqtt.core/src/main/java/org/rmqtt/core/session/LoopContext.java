@@ -197,7 +197,9 @@ public final class LoopContext {
 
     /** Why a message with RETAIN would not be retained now, or null. */
     public RetainRefusal retainRefusal(Message message) {
-        if (!services.retained().isAvailable()) {
+        WriteStamp stamp = stampOf(message);
+        // a link's repair is dropped when it is routed, since its sender would retry it ahead of other messages
+        if (!services.retained().isAvailable() || (stamp != null && stamp.isRepair())) {
             return null;
         }
         RetainRefusal refusal = exceedsRetainedShare(message) ? RetainRefusal.MEMORY : quotaRefusal(message);

@@ -111,6 +111,9 @@ public final class Comparison implements AutoCloseable {
     }
 
     private void subscribed(String filter) {
+        if (side.toWire().apply(filter) == null) {
+            return;
+        }
         synchronized (this) {
             if (newFilterChars > MAX_FILTER_CHARS) {
                 request(Cause.START);
