@@ -1,6 +1,7 @@
 package org.rmqtt.link;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -9,8 +10,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.link.FilterSet;
@@ -37,6 +41,10 @@ final class LinkCopies {
     private final ScheduledExecutorService thread;
     private final long startNanos = System.nanoTime();
     private final Map<String, Long> lingerNanos = new ConcurrentHashMap<>();
+
+    /** The topics that each link may bring, by its name. */
+    private volatile Map<String, FilterSet> incoming = Map.of();
+
     private boolean isConfigured;
 
     LinkCopies(RetainedState state, ScheduledExecutorService thread) {
@@ -47,29 +55,39 @@ final class LinkCopies {
     /** The enabled links and grants. */
     synchronized void configure(List<Table> links, List<Table> grants) {
         List<String> topics = new ArrayList<>();
-        links.forEach(link -> topicsOf(link).forEach(topics::add));
-        for (Table grant : grants) {
-            TopicMapping mapping = new TopicMapping(null, grant.text("prefix"));
-            // a grant's tenant is known only once its site has connected
-            topicsOf(grant).map(mapping::siteToLocal).filter(Objects::nonNull).forEach(topic -> {
-                topics.add(topic);
-                topics.add(Tenant.ROOT + "+/" + topic);
-            });
-        }
-        state.rememberDeletions(new FilterSet(topics));
-        Set<String> names = new HashSet<>();
-        Stream.concat(links.stream(), grants.stream()).forEach(table -> {
-            names.add(table.text("name"));
+        Map<String, Set<String>> in = new HashMap<>();
+        BiConsumer<Table, Function<String, List<String>>> add = (table, filtersOf) -> {
+            topics.addAll(filtersOf.apply("in"));
+            topics.addAll(filtersOf.apply("out"));
+            in.computeIfAbsent(table.text("name"), name -> new HashSet<>()).addAll(filtersOf.apply("in"));
             lingerNanos.put(table.text("name"), table.duration("linger").toNanos());
-        });
-        if (lingerNanos.keySet().retainAll(names) || !isConfigured) {
+        };
+        links.forEach(link -> add.accept(link, link::texts));
+        grants.forEach(grant -> add.accept(grant, key -> mounted(grant, key)));
+        lingerNanos.keySet().retainAll(in.keySet());
+        state.rememberDeletions(new FilterSet(topics));
+        Map<String, FilterSet> before = incoming;
+        incoming = in.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> new FilterSet(each.getValue())));
+        if (!isConfigured
+                || before.entrySet().stream().anyMatch(each -> !in.getOrDefault(each.getKey(), Set.of())
+                        .containsAll(each.getValue().filters()))) {
             schedule(isConfigured ? REMOVAL_SECONDS : START_SECONDS);
         }
         isConfigured = true;
     }
 
-    private static Stream<String> topicsOf(Table table) {
-        return Stream.concat(table.texts("in").stream(), table.texts("out").stream());
+    /** For any tenant, since that of a grant is known only once its site has connected. */
+    private static List<String> mounted(Table grant, String key) {
+        return grant.texts(key).stream()
+                .map(new TopicMapping(null, grant.text("prefix"))::siteToLocal)
+                .filter(Objects::nonNull)
+                .flatMap(topic -> Stream.of(topic, Tenant.ROOT + "+/" + topic))
+                .toList();
+    }
+
+    private boolean isOrphan(Entry copy) {
+        return !incoming.getOrDefault(nameOf(copy.link()), FilterSet.EMPTY).covers(copy.topic());
     }
 
     private void schedule(long seconds) {
@@ -79,7 +97,7 @@ final class LinkCopies {
     private void discardOrphans() {
         try {
             if (state.isAvailable()) {
-                discard(RetainedState.ALL, copy -> !lingerNanos.containsKey(nameOf(copy.link())));
+                discard(RetainedState.ALL, this::isOrphan);
                 return;
             }
         } catch (IllegalStateException e) {
