@@ -121,6 +121,30 @@ class DashboardSetupIT {
         }
     }
 
+    @Test
+    void aLinkIsGrantedAndItsFileIsDownloaded() throws Exception {
+        go("bridges")
+                .click(button("Add a link"))
+                .type(input("name"), "plant")
+                .click(button("Create"))
+                .awaitText("a link requires topics")
+                .type("//textarea[@name='in']", "sensors/#\nalarms/#")
+                .picture("add-link")
+                .click(button("Create"))
+                .awaitText("rmqttd link join plant-link.toml")
+                .awaitText("has no TLS")
+                .picture("link-file");
+        assertThat(browser.download(button("Download"), directory.resolve("plant-link.toml")))
+                .content()
+                .contains("tcp://127.0.0.1:" + broker.port(), "password = ", "out = [\"sensors/#\", \"alarms/#\"]");
+        browser.click(button("OK")).await(NO_DIALOG).awaitText("rmqtt-link");
+
+        browser.click("//article[starts-with(h2, 'plant')]" + button("Delete"))
+                .click("//dialog" + button("Delete"))
+                .await(NO_DIALOG);
+        new Api(broker).await("/bridges", answer -> answer.text().equals("[]"));
+    }
+
     private static void editTheSecondBridgeAndDeleteTheFirst() throws Exception {
         Api api = new Api(broker);
         assertThat(api.call("PUT", "/bridges/" + BRIDGE + "/second", "{\"username\": \"u\", \"password\": \"hidden\"}")
