@@ -106,6 +106,10 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     private ServiceRegistration<?> interceptor;
     private final UserOverrides overrides;
     private Map<String, PasswordFile.User> configured = Map.of();
+    private PasswordFile configuredFrom;
+
+    /** Committed passwords of existing users that are in effect, but not persisted. The cluster configuration retries the write. */
+    private final Map<String, PasswordFile.User> unwritten = new HashMap<>();
 
     /** Reads the file and begins to watch it. */
     @Activate
@@ -214,6 +218,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         });
         overrides.put(changes, parsed);
         unpersisted.removeAll(changes.keySet());
+        unwritten.keySet().removeAll(changes.keySet());
         if (unpersisted.isEmpty()) {
             persistFailure = "";
         }
@@ -221,6 +226,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             Map<String, PasswordFile.User> now = overrides.over(parsed);
             Map<String, PasswordFile.User> before = configured;
             configured = parsed;
+            configuredFrom = file;
             publish(now);
             recordLoaded(before, changes.keySet());
             LOG.info(
@@ -233,6 +239,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     private void publish(Map<String, PasswordFile.User> stored) {
         Map<String, PasswordFile.User> now = new HashMap<>(stored);
+        unwritten.forEach(now::replace);
         now.keySet().removeAll(unpersisted);
         users = now;
         hashes = now.entrySet().stream().collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, user -> user.getValue()
@@ -393,8 +400,23 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
                             .limit(MOST_PROBLEMS)
                             .toList());
         }
+        unwritten.keySet().removeAll(changes.keySet());
         if (!allowed.isEmpty()) {
+            replaceInMemory(allowed);
             edit(allowed);
+        }
+    }
+
+    /** The old password stops working before any write, which may fail or hang. */
+    private void replaceInMemory(Map<String, String> committed) {
+        committed.forEach(PasswordFile::check);
+        committed.forEach((name, hash) -> {
+            if (hash != null && users().containsKey(name)) {
+                unwritten.put(name, new PasswordFile.User(hash, HashKind.of(hash)));
+            }
+        });
+        if (!unwritten.isEmpty()) {
+            publish(users);
         }
     }
 
@@ -415,6 +437,10 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         }
         try {
             try {
+                if (!configured.isEmpty() && file.equals(configuredFrom) && Files.notExists(file.path())) {
+                    // a new file would lack the other users
+                    throw new NoSuchFileException(file.path().toString());
+                }
                 wasThere |= file.put(changes);
             } catch (IOException e) {
                 boolean mayOverride = e instanceof FileSystemException

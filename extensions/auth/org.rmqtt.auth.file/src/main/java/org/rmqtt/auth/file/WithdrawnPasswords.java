@@ -69,6 +69,19 @@ final class WithdrawnPasswords {
             withdraw(before);
             write(LOADED, now);
         }
+        // an entry may have been withdrawn once, and put back by hand
+        Set<String> restorable = digests(replaced);
+        restorable.retainAll(read(WITHDRAWN));
+        if (!restorable.isEmpty()) {
+            EditLock.during(file.path(), () -> forget(restorable));
+        }
+    }
+
+    private boolean forget(Set<String> digests) throws IOException {
+        Set<String> all = read(WITHDRAWN);
+        boolean isChanged = all.removeAll(digests);
+        write(WITHDRAWN, all);
+        return isChanged;
     }
 
     private void withdraw(Collection<String> digests) throws IOException {
@@ -102,7 +115,7 @@ final class WithdrawnPasswords {
                 String digest = digest(name, hash);
                 PasswordFile.User present = users.get(name);
                 boolean isPresent = present != null && present.hash().equals(hash);
-                if (withdrawn.contains(digest) || (loaded.contains(digest) && !isPresent)) {
+                if (!isPresent && (withdrawn.contains(digest) || loaded.contains(digest))) {
                     rest.remove(name);
                 }
             }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.support.hash.GeneratedSecret;
+import org.rmqtt.support.hash.HashKind;
 import org.rmqtt.test.support.Await;
 
 /** Users are removed even if nothing can be written. */
@@ -62,6 +63,26 @@ class FullDiskTest {
         assertThat(auth.conditions()).isEmpty();
         auth.put("pump", HASH);
         assertThat(auth.all()).containsOnlyKeys("pump", "valve");
+    }
+
+    @Test
+    void aCommittedPasswordReplacesTheOldOneAtOnce() throws IOException {
+        Path obstacle = failWrites(passwd);
+        failWrites(overrides);
+        Map<String, String> change = Map.of("pump", HashKind.hash("second"));
+        String oldKind = auth.all().get("valve");
+
+        assertThatIOException().isThrownBy(() -> auth.applyFromCluster(change));
+        auth.modified(Map.of("password_file", passwd.toString()));
+        assertThat(auth.all()).isEqualTo(Map.of("pump", HashKind.BCRYPT.word(), "valve", oldKind));
+
+        Files.delete(obstacle);
+        auth.applyFromCluster(change);
+        assertThat(passwd).content().contains(change.get("pump"));
+
+        Files.writeString(passwd, "pump:" + HASH + "\n");
+        auth.modified(Map.of("password_file", passwd.toString()));
+        assertThat(auth.all()).isEqualTo(Map.of("pump", oldKind));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -135,5 +136,33 @@ class WithdrawnPasswordsTest {
         auth.applyFromCluster(IN_LOG);
 
         assertThat(Files.readAllLines(passwd)).containsOnly("pump:" + HASH, "valve:" + HASH, "fan:" + HASH);
+    }
+
+    @Test
+    void aLineThatWasPutBackByHandIsNoLongerWithdrawn() throws IOException {
+        String complete = Files.readString(passwd);
+        for (String content : List.of("fan:" + HASH + "\n", complete)) {
+            Files.writeString(passwd, content);
+            auth.modified(Map.of("password_file", passwd.toString()));
+        }
+        auth.applyFromCluster(Collections.singletonMap("pump", null));
+
+        auth.applyFromCluster(Map.of("pump", HASH));
+
+        assertThat(auth.all()).containsKey("pump");
+    }
+
+    @Test
+    void aChangeWhileTheFileIsMissingLeavesTheOtherUsers() throws IOException {
+        Path moved = Files.move(passwd, directory.resolve("moved"));
+
+        auth.applyFromCluster(Map.of("new", HASH));
+        auth.applyFromCluster(Collections.singletonMap("fan", null));
+
+        assertThat(auth.all()).containsOnlyKeys("pump", "valve", "new");
+        stop();
+        Files.move(moved, passwd);
+        start();
+        assertThat(auth.all()).containsOnlyKeys("pump", "valve", "new");
     }
 }
