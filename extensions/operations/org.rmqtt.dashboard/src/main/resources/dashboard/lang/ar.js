@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "محاولات دخول فاشلة كثيرة؛ حاول مجددًا بعد دقيقة",
   tooManySignInsInFlight: "عمليات تسجيل دخول جارية كثيرة جدًا؛ حاول مجددًا بعد دقيقة",
   tooManyPasswordChanges: "تغييرات كثيرة جدًا لكلمة المرور؛ حاول مجددًا بعد ساعة أو اطلب من مسؤول",
-  oldPasswordNoLongerWorks: "كلمة المرور القديمة لم تعد تعمل؛ وستعمل الجديدة عندما يستعيد العنقود النصاب",
   creatingTokenNeedsQuorum: "إنشاء رمز يتطلب نصابًا: {0}",
   cannotReachQuorum: "يتعذر على هذه العقدة الوصول إلى النصاب",
   withoutHttpBearerToken: "من دون http_bearer_token يجب أن يكون لأحد الحسابات النطاق administer",

@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "অনেকবার সাইন ইন ব্যর্থ হয়েছে; এক মিনিট পরে আবার চেষ্টা করুন",
   tooManySignInsInFlight: "অনেক বেশি সাইন-ইন চলছে; এক মিনিট পরে আবার চেষ্টা করুন",
   tooManyPasswordChanges: "অনেক বেশিবার পাসওয়ার্ড বদলানো হয়েছে; এক ঘণ্টা পরে চেষ্টা করুন, বা অ্যাডমিনকে বলুন",
-  oldPasswordNoLongerWorks: "পুরোনো পাসওয়ার্ড আর কাজ করে না; ক্লাস্টারে কোরাম ফিরলে নতুনটি কাজ করবে",
   creatingTokenNeedsQuorum: "টোকেন তৈরি করতে কোরাম দরকার: {0}",
   cannotReachQuorum: "এই নোড কোরামের নাগাল পাচ্ছে না",
   withoutHttpBearerToken: "http_bearer_token না থাকলে একটি অ্যাকাউন্টের স্কোপ administer হতে হবে",

@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "zu viele fehlgeschlagene Anmeldungen; versuchen Sie es in einer Minute erneut",
   tooManySignInsInFlight: "zu viele gleichzeitige Anmeldungen; versuchen Sie es in einer Minute erneut",
   tooManyPasswordChanges: "zu viele Passwortänderungen; versuchen Sie es in einer Stunde erneut oder fragen Sie einen Administrator",
-  oldPasswordNoLongerWorks: "das alte Passwort gilt nicht mehr; das neue gilt, sobald der Cluster wieder ein Quorum hat",
   creatingTokenNeedsQuorum: "das Erstellen eines Tokens erfordert ein Quorum: {0}",
   cannotReachQuorum: "dieser Knoten erreicht das Quorum nicht",
   withoutHttpBearerToken: "ohne http_bearer_token muss ein Konto den Scope administer haben",

@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "too many failed sign-ins; try again in a minute",
   tooManySignInsInFlight: "too many sign-ins are in flight; try again in a minute",
   tooManyPasswordChanges: "too many password changes; try again in an hour, or ask an administrator",
-  oldPasswordNoLongerWorks: "the old password no longer works; the new one works when the cluster has a quorum again",
   creatingTokenNeedsQuorum: "creating a token needs a quorum: {0}",
   cannotReachQuorum: "this node cannot reach the quorum",
   withoutHttpBearerToken: "without http_bearer_token, one account must have the scope administer",

@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "demasiados intentos fallidos; vuelva a intentarlo en un minuto",
   tooManySignInsInFlight: "hay demasiados inicios de sesión en curso; inténtelo de nuevo en un minuto",
   tooManyPasswordChanges: "demasiados cambios de contraseña; inténtelo de nuevo en una hora o pídalo a un administrador",
-  oldPasswordNoLongerWorks: "la contraseña anterior ya no funciona; la nueva funcionará cuando el clúster vuelva a tener quórum",
   creatingTokenNeedsQuorum: "crear un token requiere quórum: {0}",
   cannotReachQuorum: "este nodo no puede alcanzar el quórum",
   withoutHttpBearerToken: "sin http_bearer_token, una cuenta debe tener el ámbito administer",

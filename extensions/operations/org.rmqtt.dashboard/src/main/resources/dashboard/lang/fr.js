@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "trop d’échecs de connexion ; réessayez dans une minute",
   tooManySignInsInFlight: "trop de connexions sont en cours ; réessayez dans une minute",
   tooManyPasswordChanges: "trop de changements de mot de passe ; réessayez dans une heure ou demandez à un administrateur",
-  oldPasswordNoLongerWorks: "l'ancien mot de passe ne fonctionne plus ; le nouveau fonctionnera quand le cluster aura de nouveau un quorum",
   creatingTokenNeedsQuorum: "la création d'un jeton nécessite un quorum : {0}",
   cannotReachQuorum: "ce nœud ne peut pas joindre le quorum",
   withoutHttpBearerToken: "sans http_bearer_token, un compte doit avoir la portée administer",

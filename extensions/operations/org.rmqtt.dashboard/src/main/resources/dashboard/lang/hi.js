@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "बहुत अधिक असफल साइन-इन; एक मिनट बाद फिर प्रयास करें",
   tooManySignInsInFlight: "बहुत सारे साइन-इन चल रहे हैं; एक मिनट बाद फिर कोशिश करें",
   tooManyPasswordChanges: "पासवर्ड बहुत बार बदला गया; एक घंटे बाद कोशिश करें, या एडमिन से कहें",
-  oldPasswordNoLongerWorks: "पुराना पासवर्ड अब काम नहीं करता; क्लस्टर में कोरम लौटने पर नया काम करेगा",
   creatingTokenNeedsQuorum: "टोकन बनाने के लिए कोरम चाहिए: {0}",
   cannotReachQuorum: "यह नोड कोरम तक नहीं पहुँच पा रहा है",
   withoutHttpBearerToken: "http_bearer_token के बिना किसी एक खाते का स्कोप administer होना चाहिए",

@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "troppi accessi non riusciti; riprova tra un minuto",
   tooManySignInsInFlight: "troppi accessi in corso; riprova tra un minuto",
   tooManyPasswordChanges: "troppe modifiche della password; riprova tra un'ora o chiedi a un amministratore",
-  oldPasswordNoLongerWorks: "la vecchia password non funziona più; quella nuova funzionerà quando il cluster avrà di nuovo un quorum",
   creatingTokenNeedsQuorum: "la creazione di un token richiede un quorum: {0}",
   cannotReachQuorum: "questo nodo non raggiunge il quorum",
   withoutHttpBearerToken: "senza http_bearer_token, un account deve avere l’ambito administer",

@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "muitas tentativas de login com falha; tente novamente em um minuto",
   tooManySignInsInFlight: "há logins demais em andamento; tente novamente em um minuto",
   tooManyPasswordChanges: "alterações de senha demais; tente novamente em uma hora ou peça a um administrador",
-  oldPasswordNoLongerWorks: "a senha antiga não funciona mais; a nova funcionará quando o cluster voltar a ter quórum",
   creatingTokenNeedsQuorum: "criar um token exige um quórum: {0}",
   cannotReachQuorum: "este nó não consegue alcançar o quórum",
   withoutHttpBearerToken: "sem http_bearer_token, uma conta deve ter o escopo administer",

@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "слишком много неудачных попыток входа; повторите через минуту",
   tooManySignInsInFlight: "слишком много одновременных входов; повторите через минуту",
   tooManyPasswordChanges: "слишком много смен пароля; повторите через час или обратитесь к администратору",
-  oldPasswordNoLongerWorks: "старый пароль больше не действует; новый заработает, когда у кластера снова будет кворум",
   creatingTokenNeedsQuorum: "для создания токена нужен кворум: {0}",
   cannotReachQuorum: "этот узел не может связаться с кворумом",
   withoutHttpBearerToken: "без http_bearer_token одна учётная запись должна иметь область administer",

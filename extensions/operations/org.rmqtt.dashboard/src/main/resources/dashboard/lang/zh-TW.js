@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "登入失敗次數過多，請一分鐘後再試",
   tooManySignInsInFlight: "進行中的登入過多；請一分鐘後再試",
   tooManyPasswordChanges: "密碼變更次數過多；請一小時後再試，或洽詢管理員",
-  oldPasswordNoLongerWorks: "舊密碼已失效；叢集恢復法定人數後新密碼才會生效",
   creatingTokenNeedsQuorum: "建立權杖需要法定人數：{0}",
   cannotReachQuorum: "此節點無法連線至法定人數的節點",
   withoutHttpBearerToken: "未設定 http_bearer_token 時，必須有一個帳號具備 administer 範圍",

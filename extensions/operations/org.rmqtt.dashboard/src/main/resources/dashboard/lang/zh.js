@@ -690,7 +690,6 @@ export const server = {
   tooManyFailedSign: "登录失败次数过多，请一分钟后重试",
   tooManySignInsInFlight: "进行中的登录过多；请一分钟后重试",
   tooManyPasswordChanges: "密码修改次数过多；请一小时后重试，或联系管理员",
-  oldPasswordNoLongerWorks: "旧密码已失效；集群恢复法定人数后新密码才会生效",
   creatingTokenNeedsQuorum: "创建令牌需要法定人数：{0}",
   cannotReachQuorum: "本节点无法连接到法定人数的节点",
   withoutHttpBearerToken: "未设置 http_bearer_token 时，必须有一个账号具有 administer 权限范围",

@@ -295,7 +295,7 @@ public final class HttpApi implements ConfigurationListener {
                 tasks);
         queries = new NodeQueries(runtime.nodeId(), actions::run, tasks);
         queries.offerAtOnce("history.latest", with -> history.latest());
-        ClusterChanges cluster = new ClusterChanges(queries, () -> clusterConfig, plugins, executor);
+        ClusterChanges cluster = new ClusterChanges(queries, () -> clusterConfig, log, plugins, executor);
         endpoints = new Endpoints(
                 queries,
                 new ClientEndpoints(queries, runtime),
@@ -318,7 +318,7 @@ public final class HttpApi implements ConfigurationListener {
                 () -> Optional.ofNullable(identityProvider.get()),
                 executor,
                 this::reopen);
-        gate = new ApiGate(tokens, logins::requiresLogin, logins::caller);
+        gate = new ApiGate(tokens, logins::requiresLogin, logins::caller, this::refreshAccess);
         new AccountEndpoints(logins).addTo(all);
         alarms = new AlarmBoard(
                 runtime.nodeId(),
@@ -407,6 +407,20 @@ public final class HttpApi implements ConfigurationListener {
 
     private JsonArray alarmMeters() {
         return alarms.meters();
+    }
+
+    /** Only the main token needs the thread of the cluster configuration, which may be waiting for a disk. */
+    private void refreshAccess() {
+        ClusterConfig config = clusterConfig;
+        if (config != null) {
+            config.whenApplied(0)
+                    .toCompletableFuture()
+                    .orTimeout(2, TimeUnit.SECONDS)
+                    .exceptionally(failure -> null)
+                    .join();
+        }
+        logins.refresh();
+        tokenChanges.refresh();
     }
 
     private void reconcile() {

@@ -249,8 +249,11 @@ public final class AccessEndpoints {
     }
 
     private CompletionStage<Reply> lift(Request request) {
-        return AccessActions.checked(() -> keeper().lift(Ban.Kind.of(request.asked("kind")), request.asked("value")))
-                .exceptionally(AccessEndpoints::fail)
+        Ban.Kind kind = AccessActions.checked(() -> Ban.Kind.of(request.asked("kind")));
+        String value = request.asked("value");
+        return changes.authorize(request.caller())
+                .thenCompose(authorized ->
+                        AccessActions.checked(() -> keeper().lift(kind, value)).exceptionally(AccessEndpoints::fail))
                 .thenApply(wasThere -> {
                     if (!wasThere) {
                         throw ApiException.missing("ban not found");

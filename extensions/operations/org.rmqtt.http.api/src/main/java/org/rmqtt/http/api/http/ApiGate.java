@@ -3,8 +3,11 @@ package org.rmqtt.http.api.http;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -18,10 +21,18 @@ public final class ApiGate {
     private final Tokens tokens;
     private final BooleanSupplier hasAccounts;
     private final Function<UnaryOperator<String>, Optional<Caller>> logins;
+    private final Runnable refresh;
 
-    /** {@code logins} finds the person who is signed in, given the headers of a request. */
+    /**
+     * @param logins finds the person who is signed in, given the headers of a request
+     * @param refresh applies the accounts and tokens that the node has received of the Raft log
+     */
     public ApiGate(
-            Tokens tokens, BooleanSupplier hasAccounts, Function<UnaryOperator<String>, Optional<Caller>> logins) {
+            Tokens tokens,
+            BooleanSupplier hasAccounts,
+            Function<UnaryOperator<String>, Optional<Caller>> logins,
+            Runnable refresh) {
+        this.refresh = refresh;
         this.tokens = tokens;
         this.hasAccounts = hasAccounts;
         this.logins = logins;
@@ -47,14 +58,7 @@ public final class ApiGate {
     public Caller check(HttpServletRequest request) throws IOException {
         refuseCrossOrigin(request);
         if (requiresAuthentication()) {
-            String header = request.getHeader("Authorization");
-            Optional<Caller> caller = header != null && header.startsWith(BEARER)
-                    ? tokens.caller(header.substring(BEARER.length()).strip())
-                    : logins.apply(request::getHeader);
-            return caller.orElseThrow(
-                    () -> new ApiException(
-                            401,
-                            "authentication required: the header Authorization: Bearer <token> is missing, or the token is invalid or expired"));
+            return authenticate(request::getHeader);
         }
         if (!InetAddress.getByName(request.getLocalAddr()).isLoopbackAddress()) {
             throw new ApiException(
@@ -69,5 +73,28 @@ public final class ApiGate {
                             + "; without http_bearer_token only localhost is allowed");
         }
         return new Caller("", Scope.ADMINISTER, Caller.Kind.ANONYMOUS);
+    }
+
+    private Caller authenticate(UnaryOperator<String> headers) {
+        String header = headers.apply("Authorization");
+        Optional<Caller> caller = header != null && header.startsWith(BEARER)
+                ? tokens.caller(header.substring(BEARER.length()).strip())
+                : logins.apply(headers);
+        return caller.orElseThrow(
+                () -> new ApiException(
+                        401,
+                        "authentication required: the header Authorization: Bearer <token> is missing, or the token is invalid or expired"));
+    }
+
+    /** Adds the {@link Caller#recheck}. It copies the headers, because the server reuses a request that has timed out. */
+    Caller withRecheck(Caller caller, Scope needed, UnaryOperator<String> headers) {
+        Map<String, String> credentials = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        List.of("Authorization", "Cookie").forEach(name -> credentials.put(name, headers.apply(name)));
+        return new Caller(caller.name(), caller.scope(), caller.kind(), () -> {
+            refresh.run();
+            if (requiresAuthentication()) {
+                authenticate(credentials::get).require(needed);
+            }
+        });
     }
 }

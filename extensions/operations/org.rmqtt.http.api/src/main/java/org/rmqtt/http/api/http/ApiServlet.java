@@ -66,6 +66,7 @@ public final class ApiServlet extends HttpServlet {
             needed = Contract.of(endpoint).scope();
             if (caller != null) {
                 caller.require(needed);
+                caller = gate.withRecheck(caller, needed, request::getHeader);
             }
             boolean acceptsJar = Contract.of(endpoint).acceptsJar();
             asked = new Request(

@@ -4,14 +4,22 @@ package org.rmqtt.http.api.http;
  * Who asks.
  *
  * @param name that of its token or person; empty if the API requires no authentication
+ * @param recheck authorizes the request again, and throws an {@link ApiException} if that fails; blocks. An outdated node may have admitted a
+ *     removed caller, so a change that grants access runs it after the node has caught up with the quorum
  */
-public record Caller(String name, Scope scope, Kind kind) {
+public record Caller(String name, Scope scope, Kind kind, Runnable recheck) {
+    private static final Runnable NO_CHECK = () -> {};
+
     /** How a caller has authenticated. */
     public enum Kind {
         ANONYMOUS,
         TOKEN,
         ACCOUNT,
         SSO
+    }
+
+    public Caller(String name, Scope scope, Kind kind) {
+        this(name, scope, kind, NO_CHECK);
     }
 
     /** The holder of a token. */

@@ -12,7 +12,6 @@ import org.rmqtt.http.api.http.Scope;
  * @param scope the new scope, or null to keep it
  * @param hash the new password's hash; empty to remove the account, or null to keep it
  * @param replaces the hash that the account must have, if its owner changes the password
- * @param seen the hash that the account had for an administrator who sets a password
  * @param keepsAdministrator whether an account with the scope administer must remain
  */
 record AccountChange(
@@ -22,7 +21,6 @@ record AccountChange(
         @Nullable Scope scope,
         @Nullable String hash,
         @Nullable String replaces,
-        @Nullable String seen,
         boolean keepsAdministrator) {
     private static final int MAX_ACCOUNTS = 1000;
 
@@ -76,10 +74,15 @@ record AccountChange(
         return new Account(name, scope, hash, time);
     }
 
-    /** Whether the change removes an account, replaces its password or limits its scope. */
+    /** Whether the change only removes an account or limits its scope. A password grants access to whoever has set it. */
     boolean withdrawsFrom(Map<String, Account> accounts) {
         Account old = accounts.get(name);
-        return old != null && !old.isRemoved() && (hash != null || (scope != null && !raises(old)));
+        return old != null && !old.isRemoved() && !grants(old);
+    }
+
+    /** Whether the change sets a password or raises the scope. */
+    boolean grants(@Nullable Account old) {
+        return !"".equals(hash) && (hash != null || (old != null && raises(old)));
     }
 
     boolean raises(Account account) {
@@ -87,7 +90,7 @@ record AccountChange(
     }
 
     /**
-     * The account's next version if the change may neither create it nor raise its scope.
+     * The account's next version if the change may neither create it, set its password nor raise its scope.
      *
      * @throws ApiException if the change is refused
      */
@@ -97,28 +100,13 @@ record AccountChange(
             return new Account(name, Scope.READ, "", Math.max(id.time(), old == null ? 0 : old.changed() + 1));
         }
         boolean isGuarded = keepsAdministrator && old.isAdministrator();
-        String next = hash;
-        if (hash != null && conflictsWith(old)) {
-            // the last administrator keeps the committed password
-            next = isGuarded && !hasOtherAdministrator(accounts) ? null : Passwords.unusable(hash);
-        }
-        return new AccountChange(id, author, name, raises(old) ? null : scope, next, replaces, seen, isGuarded)
+        String removal = "".equals(hash) ? hash : null;
+        return new AccountChange(id, author, name, raises(old) ? null : scope, removal, null, isGuarded)
                 .applyTo(accounts);
-    }
-
-    /** Whether the account has another password than the author has seen. Each of the two changes may be meant to end the other's password. */
-    boolean conflictsWith(Account account) {
-        return seen != null && !account.isRemoved() && !seen.equals(account.hash());
     }
 
     private boolean hasOtherAdministrator(Map<String, Account> accounts) {
         return accounts.values().stream().anyMatch(other -> !other.name().equals(name) && other.isAdministrator());
-    }
-
-    AccountChange withoutPassword() {
-        return "".equals(hash)
-                ? this
-                : new AccountChange(id, author, name, scope, null, null, null, keepsAdministrator);
     }
 
     @Override

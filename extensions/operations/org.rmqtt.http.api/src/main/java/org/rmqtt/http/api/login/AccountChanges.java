@@ -16,6 +16,7 @@ import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.operation.AuditLog;
 import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.ScopeCommitter;
@@ -26,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes accounts. In a Raft cluster the log decides each change. Without a quorum, what a change takes away applies on the reachable
- * nodes, and any of them commits it later. Thread-safe; blocks.
+ * Changes accounts. In a Raft cluster the log decides each change. Without a quorum, a change that only takes access away applies on the
+ * reachable nodes, and any of them commits it later. Thread-safe; blocks.
  */
 final class AccountChanges {
     static final int OWN_CHANGES = 5;
@@ -56,16 +57,18 @@ final class AccountChanges {
     }
 
     /** Creates an account, or changes the fields that are not null. */
-    CompletionStage<NodeAnswers> set(String author, String name, @Nullable Scope scope, @Nullable String hash) {
+    CompletionStage<NodeAnswers> set(Caller caller, String name, @Nullable Scope scope, @Nullable String hash) {
         Account previous = accounts.state().effective().get(name);
         // the previous version may come from a node whose clock is ahead
         long time = Math.max(accounts.now(), previous == null ? 0 : previous.changed() + 1);
-        String seen = previous == null || hash == null || hash.isEmpty() ? null : previous.hash();
-        return submit(new AccountChange(id(time), author, name, scope, hash, null, seen, !accounts.hasMainToken()));
+        String author = ScopeCommitter.author(caller);
+        return submit(
+                new AccountChange(id(time), author, name, scope, hash, null, !accounts.hasMainToken()),
+                caller.recheck());
     }
 
-    CompletionStage<NodeAnswers> remove(String author, String name) {
-        return set(author, name, null, "");
+    CompletionStage<NodeAnswers> remove(Caller caller, String name) {
+        return set(caller, name, null, "");
     }
 
     /** Returns the account with its new password. */
@@ -76,40 +79,37 @@ final class AccountChanges {
         }
         // where the latest version wins, this one must not beat an administrator's change that the node has missed
         AccountChange.Id id = id(account.changed() + 1);
-        AccountChange change = new AccountChange(id, name, name, null, hash, account.hash(), null, false);
-        submit(change).toCompletableFuture().join();
+        AccountChange change = new AccountChange(id, name, name, null, hash, account.hash(), false);
+        // the old password is the authority, and the change itself checks it
+        submit(change, () -> {}).toCompletableFuture().join();
         return accounts.find(name)
                 .filter(changed -> changed.hash().equals(hash))
-                .orElseThrow(() -> accounts.state().pending().contains(change)
-                        ? new ApiException(
-                                503,
-                                "the old password no longer works; the new one works when the cluster has a quorum again")
-                        : new ApiException(409, "the account was changed in the meantime"));
+                .orElseThrow(() -> new ApiException(409, "the account was changed in the meantime"));
     }
 
     private static AccountChange.Id id(long time) {
         return new AccountChange.Id(time, RANDOM.nextLong());
     }
 
-    private CompletionStage<NodeAnswers> submit(AccountChange change) {
+    private CompletionStage<NodeAnswers> submit(AccountChange change, Runnable authorize) {
         boolean withdraws = change.withdrawsFrom(accounts.state().effective());
         if (!committer.usesLog()) {
-            return applyLocally(change, withdraws);
+            return applyLocally(change);
         }
         try {
             committer.commit(
                     AccountScope.NAME,
                     withdraws ? ScopeCommitter.WITHDRAWAL_TIMEOUT : ScopeCommitter.GRANT_TIMEOUT,
-                    snapshot -> backlog(snapshot).or(() -> decide(CommittedAccounts.of(snapshot), change)));
+                    snapshot -> backlog(snapshot).or(() -> decide(CommittedAccounts.of(snapshot), change, authorize)));
             return replication.pushAccount(change.name());
         } catch (NotCommittedException e) {
             return withdraw(change, String.valueOf(e.getMessage()));
         }
     }
 
-    private CompletionStage<NodeAnswers> applyLocally(AccountChange change, boolean withdraws) {
+    private CompletionStage<NodeAnswers> applyLocally(AccountChange change) {
         Account old = accounts.state().effective().get(change.name());
-        if (withdraws && old != null && !change.raises(old)) {
+        if (old != null && !old.isRemoved() && !change.raises(old)) {
             accounts.update(state -> state.withLocal(change, accounts.now()));
         } else {
             accounts.updateDurably(state -> state.withLocal(change, accounts.now()));
@@ -117,10 +117,15 @@ final class AccountChanges {
         return replication.pushAccount(change.name());
     }
 
-    private Optional<Revision> decide(CommittedAccounts committed, AccountChange change) {
-        return committed.hasDecided(change)
-                ? Optional.empty()
-                : Optional.of(revision(committed, change, change.applyTo(committed.accounts())));
+    private Optional<Revision> decide(CommittedAccounts committed, AccountChange change, Runnable authorize) {
+        if (committed.hasDecided(change)) {
+            return Optional.empty();
+        }
+        Map<String, Account> inLog = committed.accounts();
+        if (change.grants(inLog.get(change.name()))) {
+            authorize.run();
+        }
+        return Optional.of(revision(committed, change, change.applyTo(inLog)));
     }
 
     private Revision revision(CommittedAccounts committed, AccountChange change, Account outcome) {
@@ -128,24 +133,13 @@ final class AccountChanges {
         return new Revision(change.author(), Map.of(change.name(), committed.encode(stamped, change.id())));
     }
 
-    /** Applies what a change takes away, without the log. */
+    /** Applies a change without the log, if it only takes access away. */
     private CompletionStage<NodeAnswers> withdraw(AccountChange change, String reason) {
-        Account old = accounts.state().effective().get(change.name());
         accounts.update(state -> withWithdrawal(state, change, reason));
-        CompletionStage<NodeAnswers> pushed = replication.pushAccount(change.name());
-        if (old != null && change.raises(old)) {
-            return pushed.thenApply(nodes -> {
-                throw new ApiException(
-                        503,
-                        reason + ", so the scope may not be raised. The old password no longer works; the new one works"
-                                + " when the cluster has a quorum again");
-            });
-        }
-        boolean setsPassword = change.hash() != null && !change.hash().isEmpty();
-        return pushed.thenApply(nodes -> nodes.withError(
-                self,
-                "not committed yet: " + reason + ". The change is in effect on the reachable nodes"
-                        + (setsPassword ? ", but the new password works only after the commit" : "")));
+        return replication
+                .pushAccount(change.name())
+                .thenApply(nodes -> nodes.withError(
+                        self, "not committed yet: " + reason + ". The change is in effect on the reachable nodes"));
     }
 
     private static AccountState withWithdrawal(AccountState state, AccountChange change, String reason) {
@@ -153,12 +147,20 @@ final class AccountChanges {
             return state;
         }
         Map<String, Account> effective = state.effective();
+        Account old = effective.get(change.name());
+        boolean exists = old != null && !old.isRemoved();
+        if (!exists && "".equals(change.hash())) {
+            throw ScopeCommitter.unknownWithoutQuorum("account " + change.name(), reason);
+        }
         Account outcome = change.applyTo(effective);
         if (!change.withdrawsFrom(effective)) {
             throw new ApiException(
                     503,
                     "granting access needs a quorum: " + reason + ". Check the account " + outcome.name()
-                            + " when the quorum is back, and repeat the request");
+                            + " when the quorum is back, and repeat the request"
+                            + (exists && change.hash() != null
+                                    ? ". The old password still works; removing the account needs no quorum"
+                                    : ""));
         } else if (state.pending().size() >= AccountState.MAX_PENDING) {
             throw new ApiException(503, AccountState.MAX_PENDING + " account changes are waiting for a quorum already");
         }
@@ -224,16 +226,11 @@ final class AccountChanges {
     private Revision settle(CommittedAccounts committed, AccountChange change) {
         Map<String, Account> inLog = committed.accounts();
         Account old = inLog.get(change.name());
-        AccountChange remainder = committed.remainderOf(change);
         if (old == null || old.isRemoved()) {
             AUDIT.info("The pending {} has no effect: the account is removed", change);
-        } else if (!remainder.equals(change)) {
-            AUDIT.warn("Ignoring the password of the pending {}: the account has changed too often since", change);
-        } else if (change.conflictsWith(old)) {
-            AUDIT.warn("The pending {} conflicts with another change of its password; set the password again", change);
         }
         try {
-            return revision(committed, change, remainder.withdrawFrom(inLog));
+            return revision(committed, change, change.withdrawFrom(inLog));
         } catch (ApiException e) {
             if (old == null) {
                 throw e;

@@ -13,7 +13,6 @@ import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.NodeAnswers;
-import org.rmqtt.http.api.node.ScopeCommitter;
 
 /** Lets administrators manage accounts and end logins. */
 public record AccountEndpoints(LoginService service) {
@@ -82,15 +81,11 @@ public record AccountEndpoints(LoginService service) {
         }
         String hash = body.secret("password").map(Passwords::hash).orElse(null);
         Scope scope = body.json().has("scope") ? Scope.of(body.required("scope")) : null;
-        return service.changes()
-                .set(ScopeCommitter.author(request.caller()), name, scope, hash)
-                .thenApply(NodeAnswers::reply);
+        return service.changes().set(request.caller(), name, scope, hash).thenApply(NodeAnswers::reply);
     }
 
     private CompletionStage<Reply> remove(Request request) {
-        return service.changes()
-                .remove(ScopeCommitter.author(request.caller()), request.asked("name"))
-                .thenApply(NodeAnswers::reply);
+        return service.changes().remove(request.caller(), request.asked("name")).thenApply(NodeAnswers::reply);
     }
 
     private CompletionStage<Reply> signOut(Request request) {

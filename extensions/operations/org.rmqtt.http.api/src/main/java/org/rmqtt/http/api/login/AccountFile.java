@@ -71,7 +71,6 @@ record AccountFile(AccountState state, boolean isLocked) {
             JsonObject row = Json.GSON.toJsonTree(account).getAsJsonObject();
             List<AccountChange> pending = state.pending().stream()
                     .filter(change -> change.name().equals(name))
-                    .map(state.committed()::remainderOf)
                     .toList();
             if (!pending.isEmpty()) {
                 row.add(CONFIRMED, Json.GSON.toJsonTree(confirmed.get(name)));

@@ -45,9 +45,7 @@ record AccountState(
         Map<String, Account> accounts = confirmed();
         for (AccountChange change : pending) {
             try {
-                accounts.computeIfPresent(
-                        change.name(),
-                        (name, old) -> committed.remainderOf(change).withdrawFrom(accounts));
+                accounts.computeIfPresent(change.name(), (name, old) -> change.withdrawFrom(accounts));
             } catch (ApiException refused) {
                 // the node that commits it reports the refusal
             }

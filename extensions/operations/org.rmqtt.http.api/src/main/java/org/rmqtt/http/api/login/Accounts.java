@@ -22,25 +22,15 @@ final class Accounts {
     private final MirrorFile<AccountFile> file;
     private volatile View view;
 
-    /**
-     * The state with what lookups need of it.
-     *
-     * @param usable the accounts that can sign in. One whose new password is not committed yet cannot
-     */
-    private record View(AccountFile content, List<Account> all, List<Account> existing, Map<String, Account> usable) {
+    /** The state with what lookups need of it. */
+    private record View(AccountFile content, List<Account> all, List<Account> existing, Map<String, Account> byName) {
         static View of(AccountFile content) {
-            Map<String, Account> confirmed = content.state().confirmed();
             List<Account> all = List.copyOf(content.state().effective().values());
             List<Account> existing =
                     all.stream().filter(account -> !account.isRemoved()).toList();
-            Map<String, Account> usable = new TreeMap<>();
-            existing.stream()
-                    .filter(account -> account.hash()
-                            .equals(confirmed
-                                    .getOrDefault(account.name(), account)
-                                    .hash()))
-                    .forEach(account -> usable.put(account.name(), account));
-            return new View(content, all, existing, usable);
+            Map<String, Account> byName = new TreeMap<>();
+            existing.forEach(account -> byName.put(account.name(), account));
+            return new View(content, all, existing, byName);
         }
     }
 
@@ -52,9 +42,9 @@ final class Accounts {
         file = new MirrorFile<>(path, view.content(), () -> view.content(), AccountFile::bytes);
     }
 
-    /** The account of that name, if it can sign in. */
+    /** The account of that name, unless it is removed. */
     Optional<Account> find(String name) {
-        return Optional.ofNullable(view.usable().get(name));
+        return Optional.ofNullable(view.byName().get(name));
     }
 
     /** Sorted by name, without tombstones. */

@@ -24,25 +24,14 @@ record CommittedAccounts(long version, Map<String, Value> values) {
      * The log's value for one account. Earlier releases read and write only the fields of {@link Account}.
      *
      * @param applied the latest changes that were decided, so that none is applied twice
-     * @param forgotten changes up to this time may be missing in {@code applied}
      */
-    record Value(
-            String name,
-            Scope scope,
-            String hash,
-            long changed,
-            @Nullable List<AccountChange.Id> applied,
-            long forgotten) {
+    record Value(String name, Scope scope, String hash, long changed, @Nullable List<AccountChange.Id> applied) {
         Account account() {
             return new Account(name, scope, hash, changed);
         }
 
         List<AccountChange.Id> remembered() {
             return applied == null ? List.of() : applied;
-        }
-
-        long horizon() {
-            return applied == null ? changed : forgotten;
         }
     }
 
@@ -67,23 +56,14 @@ record CommittedAccounts(long version, Map<String, Value> values) {
         return value != null && value.remembered().contains(change.id());
     }
 
-    /** What may still be applied of a pending change. One that is too old to be remembered must not bring its password back. */
-    AccountChange remainderOf(AccountChange change) {
-        Value value = values.get(change.name());
-        return value != null && change.replaces() == null && change.id().time() <= value.horizon()
-                ? change.withoutPassword()
-                : change;
-    }
-
     /** The log's value for the next version of an account, which decides a change. */
     String encode(Account next, AccountChange.Id decided) {
         Value old = values.get(next.name());
         List<AccountChange.Id> applied = new ArrayList<>(old == null ? List.of() : old.remembered());
         applied.add(decided);
-        long forgotten = old == null ? 0 : old.horizon();
         while (applied.size() > REMEMBERED_CHANGES) {
-            forgotten = Math.max(forgotten, applied.remove(0).time());
+            applied.remove(0);
         }
-        return Json.GSON.toJson(new Value(next.name(), next.scope(), next.hash(), next.changed(), applied, forgotten));
+        return Json.GSON.toJson(new Value(next.name(), next.scope(), next.hash(), next.changed(), applied));
     }
 }

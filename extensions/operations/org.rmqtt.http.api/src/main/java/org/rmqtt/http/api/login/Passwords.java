@@ -112,11 +112,6 @@ final class Passwords {
         return Secrets.areEqual(Tokens.hash(hash + password), verified.getOrDefault(name, ""));
     }
 
-    /** A well-formed hash that no password has. It differs for each given hash, as the hashes of an account's passwords do. */
-    static String unusable(String hash) {
-        return "$2y$10$" + Tokens.hash(hash).substring(0, 21) + ".".repeat(32);
-    }
-
     private static boolean matches(String hash, String password) {
         byte[] bytes = password.getBytes(UTF_8);
         return bytes.length <= MAX_BYTES && HashKind.BCRYPT.isOf(hash, bytes);

@@ -45,6 +45,11 @@ public final class TokenChanges {
             tokens.learn(List.of(Json.GSON.fromJson(with.get("tokens"), Token[].class)));
             return CompletableFuture.runAsync(tokens.file()::save, executor).thenApply(saved -> Json.of());
         });
+        refresh();
+    }
+
+    /** Applies what this node has received of the log. Does not block. */
+    public void refresh() {
         committer.read(TokenScope.NAME).ifPresent(this::learn);
     }
 
@@ -58,6 +63,7 @@ public final class TokenChanges {
                 if (learn(snapshot).stream().anyMatch(other -> other.hash().equals(token.hash()))) {
                     return Optional.empty();
                 }
+                caller.recheck().run();
                 tokens.requireRoomFor(token.name());
                 return revision(ScopeCommitter.author(caller), List.of(token));
             });
@@ -81,10 +87,13 @@ public final class TokenChanges {
                 return revision(ScopeCommitter.author(caller), revoked);
             });
         } catch (NotCommittedException e) {
+            if (!isKnown.get()) {
+                throw ScopeCommitter.unknownWithoutQuorum("token " + name, String.valueOf(e.getMessage()));
+            }
             String error =
                     "not committed yet: " + e.getMessage() + ". The revocation is in effect on the reachable nodes";
             tokens.learn(tokens.revocation(name));
-            return pushRevocation(name, isKnown.get()).thenApply(nodes -> nodes.withError(queries.self(), error));
+            return push().thenApply(nodes -> nodes.withError(queries.self(), error));
         }
         return pushRevocation(name, isKnown.get());
     }

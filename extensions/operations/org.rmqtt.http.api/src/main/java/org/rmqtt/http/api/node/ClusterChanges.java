@@ -3,6 +3,7 @@ package org.rmqtt.http.api.node;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.api.config.ScopeLog;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
@@ -33,15 +35,22 @@ public final class ClusterChanges {
     private static final String LOAD = "plugin.load";
     private static final String UNLOAD = "plugin.unload";
     private static final String PERSIST = "persist";
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(4);
 
     private final NodeQueries queries;
     private final Supplier<ClusterConfig> config;
+    private final ScopeLog log;
     private final PluginActions plugins;
     private final Executor executor;
 
     /** The supplier gives null while there is no cluster configuration; the executor is for what blocks. */
     public ClusterChanges(
-            NodeQueries queries, Supplier<ClusterConfig> config, PluginActions plugins, Executor executor) {
+            NodeQueries queries,
+            Supplier<ClusterConfig> config,
+            ScopeLog log,
+            PluginActions plugins,
+            Executor executor) {
+        this.log = log;
         this.queries = queries;
         this.config = config;
         this.plugins = plugins;
@@ -80,6 +89,22 @@ public final class ClusterChanges {
         return now != null && now.requiresLog(scope, key);
     }
 
+    /** Catches up with the quorum, and completes if the caller is still authorized then. Without a log, it completes at once. */
+    public CompletionStage<Void> authorize(Caller caller) {
+        if (!log.isAvailable()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return log.catchUp(QUORUM_TIMEOUT)
+                .thenAcceptAsync(
+                        isCurrent -> {
+                            if (!isCurrent) {
+                                throw new ApiException(500, "the change needs a quorum, which this node cannot reach");
+                            }
+                            caller.recheck().run();
+                        },
+                        executor);
+    }
+
     /** Removes a key that grants access. Without a quorum, the reply has {@code pending} instead of a version. */
     public CompletionStage<Reply> revoke(Caller caller, String scope, String key) {
         CompletionStage<ClusterConfig.Revoked> revoked = config().revoke(author(caller), scope, key);
@@ -105,12 +130,7 @@ public final class ClusterChanges {
 
     /** Commits shared keys of a scope; a null value removes its key. */
     public CompletionStage<Reply> commit(Caller caller, String scope, Map<String, String> values) {
-        return report(append(caller, scope, values));
-    }
-
-    /** The same, without waiting for the nodes to apply it; gives the version. */
-    public CompletionStage<Long> append(Caller caller, String scope, Map<String, String> values) {
-        return config().change(author(caller), scope, values);
+        return report(authorize(caller).thenCompose(authorized -> config().change(author(caller), scope, values)));
     }
 
     /** Changes settings of a plug-in. If one of them is node-local, none goes through the log: they may depend on each other. */
@@ -120,6 +140,7 @@ public final class ClusterChanges {
             return onEachNode("plugin.set", Json.of("plugin", plugin, "config", values));
         }
         return report(CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
+                .thenCompose(changes -> authorize(caller).thenApply(authorized -> changes))
                 .thenCompose(changes -> {
                     Object token = plugin.equals(ApiSettings.PLUGIN) ? changes.remove(Tokens.MAIN) : null;
                     CompletionStage<Long> settings = changes.isEmpty()
@@ -127,8 +148,8 @@ public final class ClusterChanges {
                             : config().configure(author(caller), plugin, changes);
                     return token == null
                             ? settings
-                            : settings.thenCompose(
-                                    version -> append(caller, TokenScope.NAME, TokenScope.ofMain(token.toString())));
+                            : settings.thenCompose(version -> config().change(
+                                            author(caller), TokenScope.NAME, TokenScope.ofMain(token.toString())));
                 }));
     }
 
@@ -147,7 +168,7 @@ public final class ClusterChanges {
         if (history().stream().noneMatch(revision -> revision.version() == version)) {
             throw ApiException.missing("version " + version + " is not in the history");
         }
-        return report(config().rollBack(author(caller), version), 409);
+        return report(authorize(caller).thenCompose(authorized -> config().rollBack(author(caller), version)), 409);
     }
 
     /** The latest revisions, the newest first. */

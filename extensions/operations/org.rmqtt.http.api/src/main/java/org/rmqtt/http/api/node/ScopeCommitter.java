@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.rmqtt.api.config.ScopeLog;
 import org.rmqtt.api.config.ScopeLog.Snapshot;
+import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.Failures;
 
@@ -51,6 +52,13 @@ public final class ScopeCommitter {
     /** The name of a caller in the configuration history. */
     public static String author(Caller caller) {
         return caller.name().isEmpty() ? "(API)" : caller.name();
+    }
+
+    /** The refusal to remove something that an outdated node may only have missed. */
+    public static ApiException unknownWithoutQuorum(String what, String reason) {
+        return new ApiException(
+                503,
+                "this node has no " + what + ", but may be outdated: " + reason + ". Send the request to another node");
     }
 
     /** Whether only the log may grant access. That also holds for a cluster's node that has not reached the quorum since its start. */

@@ -69,6 +69,10 @@ class AccessHistoryTest {
         private final List<Node> busy = new ArrayList<>();
         /** The names and scopes that those requests set. */
         private final List<String> requested = new ArrayList<>();
+        /** The passwords that those requests set, with their authors. */
+        private final Map<String, String> authors = new HashMap<>();
+        /** The passwords that the log has had. A file may bring them back to a restored log. */
+        private final Set<String> everCommitted = new HashSet<>();
 
         private final Map<Node, Map<String, String>> oldCopies = new HashMap<>();
         private Backup backup;
@@ -83,6 +87,7 @@ class AccessHistoryTest {
             NAMES.forEach(name -> cluster.node(1)
                     .set(name, ADMINISTRATORS.contains(name) ? Scope.ADMINISTER : Scope.READ, freshHash()));
             cluster.heal();
+            cluster.committed().values().forEach(account -> everCommitted.add(account.hash()));
             cluster.onCommit = this::checkCommit;
             cluster.inFlight = this::interfere;
             backUp();
@@ -194,9 +199,9 @@ class AccessHistoryTest {
             switch (random.nextInt(8)) {
                 case 0, 1 -> set(node, name, pick(scopes), freshHash());
                 case 2 -> set(node, name, pick(scopes), null);
-                case 3 -> withdraw(node, password, () -> node.set(name, null, freshHash()));
+                case 3 -> withdraw(node, password, () -> set(node, name, null, freshHash()));
                 case 4 -> withdraw(node, password, () -> node.remove(name));
-                case 5 -> node.accounts.find(name).ifPresent(any -> node.changeOwnPassword(name, freshHash()));
+                case 5 -> node.accounts.find(name).ifPresent(any -> changeOwnPassword(node, name));
                 case 6 -> node.createToken(name);
                 default ->
                     withdraw(
@@ -209,10 +214,21 @@ class AccessHistoryTest {
             busy.remove(node);
         }
 
-        private void set(Node node, String name, Scope scope, String hash) {
+        private int set(Node node, String name, Scope scope, String hash) {
+            String author = pick(ADMINISTRATORS);
             requested.add(name + scope);
-            node.set(name, scope, hash);
+            authors.put(hash, author);
+            int status = TestCluster.status(() -> node.changes.set(node.signedIn(author), name, scope, hash));
+            authors.remove(hash);
             requested.remove(name + scope);
+            return status;
+        }
+
+        private void changeOwnPassword(Node node, String name) {
+            String hash = freshHash();
+            authors.put(hash, name);
+            node.changeOwnPassword(name, hash);
+            authors.remove(hash);
         }
 
         private void withdraw(Node node, List<String> credentials, IntSupplier request) {
@@ -262,6 +278,13 @@ class AccessHistoryTest {
             next.forEach((name, account) -> {
                 Account previous = old.get(name);
                 assertThat(withdrawn).doesNotContain(account.hash());
+                if (!account.isRemoved() && everCommitted.add(account.hash())) {
+                    assertThat(authors).as("the passwords in flight").containsKey(account.hash());
+                    Account author = old.get(authors.get(account.hash()));
+                    assertThat(author.isAdministrator() || (author.equals(previous) && !author.isRemoved()))
+                            .as("%s may set the password of %s", author, name)
+                            .isTrue();
+                }
                 if (!previous.isRemoved() && !previous.hash().equals(account.hash())) {
                     withdrawn.add(previous.hash());
                 }

@@ -1,6 +1,5 @@
 package org.rmqtt.http.api.login;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -11,16 +10,14 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.config.ScopeLog.Snapshot;
+import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.login.TestCluster.Fate;
 import org.rmqtt.http.api.login.TestCluster.Node;
-import org.rmqtt.support.hash.HashKind;
 
 class AccountChangesTest {
     private TestCluster cluster;
@@ -69,11 +66,40 @@ class AccountChangesTest {
         third.restart();
 
         assertThat(third.changeOwnPassword("bob", "new")).isEqualTo(503);
-        assertThat(third.access("bob")).isEmpty();
         third.restart();
         cluster.heal();
 
         assertEverywhere("bob", "");
+    }
+
+    @Test
+    void aRemovedAdministratorGrantsNothingOnAnOutdatedNodeEvenIfItReachesTheQuorumMeanwhile() {
+        createAdministrators();
+        third.side = 1;
+        first.remove("bob");
+        Caller bob = third.signedIn("bob");
+
+        assertThat(TestCluster.status(() -> third.changes.set(bob, "ada", null, "by bob")))
+                .isEqualTo(503);
+        third.side = 0;
+        assertThat(TestCluster.status(() -> third.changes.set(bob, "ada", null, "by bob")))
+                .isEqualTo(401);
+        assertThat(TestCluster.status(() -> third.tokenChanges.create(
+                        bob, third.tokens.issue("ci", Scope.READ, 0).token())))
+                .isEqualTo(401);
+
+        cluster.heal();
+        assertEverywhere("ada", "a administer");
+        assertThat(first.tokenHashes()).isEmpty();
+    }
+
+    @Test
+    void withoutAQuorumAnUnknownNameMayExist() {
+        createAdministrators();
+        third.side = 1;
+
+        assertThat(List.of(third.remove("carol"), third.revokeToken("ci"))).containsOnly(503);
+        assertThat(List.of(first.remove("carol"), first.revokeToken("ci"))).containsOnly(404);
     }
 
     @Test
@@ -111,10 +137,13 @@ class AccountChangesTest {
         second.fillDisk(true);
         third.side = 1;
 
-        assertThat(List.of(first.set("dave", Scope.READ, "d"), first.set("carol", Scope.OPERATE, null)))
+        assertThat(List.of(
+                        first.set("dave", Scope.READ, "d"),
+                        first.set("carol", Scope.OPERATE, null),
+                        first.set("ada", null, "a2")))
                 .containsOnly(503);
         assertThat(first.createToken("other")).isEmpty();
-        assertThat(List.of(first.set("bob", Scope.READ, null), first.set("carol", null, "c2"), first.revokeToken("ci")))
+        assertThat(List.of(first.set("bob", Scope.READ, null), first.remove("carol"), first.revokeToken("ci")))
                 .containsOnly(200);
         first.restart();
 
@@ -127,7 +156,8 @@ class AccountChangesTest {
         cluster.nodes.forEach(node -> node.restore(Map.of()));
         cluster.heal();
         assertEverywhere("bob", "b read");
-        assertEverywhere("carol", "c2 read");
+        assertEverywhere("carol", "");
+        assertEverywhere("ada", "a administer");
         assertEverywhere("dave", "");
         assertThat(third.tokenHashes()).isEmpty();
     }
@@ -145,22 +175,19 @@ class AccountChangesTest {
         assertThat(third.changes.conditions().get(0).text()).contains("not persisted", "accounts");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, CommittedAccounts.REMEMBERED_CHANGES + 1})
-    void anOldCopyOfAPendingPasswordIsNotAppliedAgain(int laterChanges) {
+    @Test
+    void anOldCopyOfAPendingRemovalIsNotAppliedAgain() {
         createAdministrators();
         third.side = 1;
-        third.set("bob", null, "reset");
+        third.remove("bob");
         Map<String, String> copy = third.backUp();
         cluster.heal();
-        for (int i = 1; i <= laterChanges; i++) {
-            first.set("bob", null, "later" + i);
-        }
+        first.set("bob", Scope.READ, "later");
 
         third.restore(copy);
         cluster.heal();
 
-        assertEverywhere("bob", "later" + laterChanges + " administer");
+        assertEverywhere("bob", "later read");
     }
 
     @Test
@@ -196,46 +223,6 @@ class AccountChangesTest {
         cluster.heal();
 
         assertEverywhere("bob", "");
-    }
-
-    @Test
-    void aPendingPasswordThatConflictsWithACommittedOneEndsBoth() {
-        createAdministrators();
-        third.side = 1;
-        third.set("bob", null, "pending");
-        assertThat(first.set("bob", null, "committed")).isEqualTo(200);
-
-        cluster.heal();
-
-        String unusable = Passwords.unusable("pending");
-        assertEverywhere("bob", unusable + " administer");
-        assertThat(HashKind.BCRYPT.isOf(unusable, "pending".getBytes(UTF_8))).isFalse();
-        assertThat(first.set("bob", null, "again")).isEqualTo(200);
-        assertEverywhere("bob", "again administer");
-    }
-
-    @Test
-    void aConflictLeavesTheLastAdministratorTheCommittedPassword() {
-        createAdministrators();
-        first.remove("ada");
-        third.side = 1;
-        third.set("bob", null, "pending");
-        first.set("bob", null, "committed");
-
-        cluster.heal();
-
-        assertEverywhere("bob", "committed administer");
-    }
-
-    @Test
-    void pendingPasswordsThatFollowEachOtherDoNotConflict() {
-        createAdministrators();
-        third.side = 1;
-        List.of("one", "two", "three").forEach(hash -> third.set("bob", null, hash));
-
-        cluster.heal();
-
-        assertEverywhere("bob", "three administer");
     }
 
     @Test
@@ -339,7 +326,7 @@ class AccountChangesTest {
         assertThat(first.set("carol", Scope.READ, "c")).isEqualTo(500);
         assertThat(first.createToken("other")).isEmpty();
         assertThat(first.changes
-                        .remove("root", "bob")
+                        .remove(TestCluster.CALLER, "bob")
                         .toCompletableFuture()
                         .join()
                         .errors()

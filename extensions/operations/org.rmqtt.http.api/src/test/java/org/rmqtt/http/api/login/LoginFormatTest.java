@@ -32,10 +32,10 @@ class LoginFormatTest {
         String value = CommittedAccounts.of(
                         new ScopeLog.Snapshot("accounts", 6, Map.of("alice", Json.GSON.toJson(alice.at(300)))))
                 .encode(alice, new AccountChange.Id(400, 11));
-        AccountChange change = new AccountChange(
-                new AccountChange.Id(600, 12), "author", "alice", Scope.READ, "new", "hash", "seen", true);
-        AccountChange creation = new AccountChange(
-                new AccountChange.Id(700, 13), "author", "bob", Scope.READ, "other", null, null, false);
+        AccountChange change =
+                new AccountChange(new AccountChange.Id(600, 12), "author", "alice", Scope.READ, "", "hash", true);
+        AccountChange creation =
+                new AccountChange(new AccountChange.Id(700, 13), "author", "bob", Scope.READ, "other", null, false);
         Accounts accounts = open(data);
         accounts.update(state -> state.withLocal(creation, 1000));
         accounts.learn(CommittedAccounts.of(new ScopeLog.Snapshot("accounts", 7, Map.of("alice", value))));

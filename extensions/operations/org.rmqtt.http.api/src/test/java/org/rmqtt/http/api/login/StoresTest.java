@@ -42,8 +42,7 @@ class StoresTest {
         merge(accounts, stale);
         assertThat(accounts().find("ada")).contains(stale);
 
-        AccountChange removal =
-                new AccountChange(new AccountChange.Id(now, 1), "ops", "ada", null, "", null, null, false);
+        AccountChange removal = new AccountChange(new AccountChange.Id(now, 1), "ops", "ada", null, "", null, false);
         accounts.updateDurably(state -> state.withLocal(removal, now));
         Accounts restarted = accounts();
         merge(restarted, stale);

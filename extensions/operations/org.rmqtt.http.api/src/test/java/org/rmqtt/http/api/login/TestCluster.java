@@ -185,11 +185,21 @@ final class TestCluster {
         }
 
         int set(String name, Scope scope, String hash) {
-            return status(() -> changes.set("root", name, scope, hash));
+            return status(() -> changes.set(CALLER, name, scope, hash));
+        }
+
+        /** An administrator who is signed in on this node. */
+        Caller signedIn(String name) {
+            return new Caller(name, Scope.ADMINISTER, Caller.Kind.ACCOUNT, () -> {
+                changes.refresh();
+                if (accounts.find(name).filter(Account::isAdministrator).isEmpty()) {
+                    throw new ApiException(401, "authentication required");
+                }
+            });
         }
 
         int remove(String name) {
-            return status(() -> changes.remove("root", name));
+            return status(() -> changes.remove(CALLER, name));
         }
 
         int changeOwnPassword(String name, String hash) {
