@@ -19,6 +19,7 @@ import org.rmqtt.bench.cluster.LinkProxy;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.test.support.load.HeavyLoad;
 
 /** A single node and a cluster of three, 100 ms and 1 Mbit/s apart. Each dials the other for different topics. */
@@ -104,6 +105,52 @@ class LinkedClusterIT {
         }
     }
 
+    @Test
+    void retainedMessagesAgreeOnAllNodesAfterAFailover() throws Exception {
+        try (LinkProxy proxy = new LinkProxy(Duration.ZERO);
+                Bridged single = new Bridged(directory.resolve("site"));
+                ClusterNodes cluster = new ClusterNodes(directory, 3)) {
+            site = single;
+            nodes = cluster;
+            start(proxy);
+            Api third = new Api(nodes.node(3));
+            try (Peer office = Peer.of(5, "office").connect(nodes.port(2));
+                    Peer machine = Peer.of(5, "machine").connect(site.port())) {
+                for (String link : LINKS) {
+                    office.retain(link + "/state/a", 1, "1");
+                    office.retain(link + "/state/b", 1, "1");
+                    machine.retain(link + "/state/c", 1, "1");
+                    machine.retain(link + "/state/d", 1, "1");
+                }
+            }
+            Numbers.collect(nodes.port(2), "+/state/+");
+            Numbers.collect(site.port(), "+/state/+");
+            awaitRetained(third, "abcd");
+
+            proxy.mode(LinkProxy.Mode.CUT, 0);
+            for (String link : LINKS) {
+                third.call("DELETE", "/retains?topic=" + link + "/state/a", null);
+                third.call("DELETE", "/retains?topic=" + link + "/state/c", null);
+            }
+            nodes.kill(1);
+            nodes.launch(1);
+            nodes.awaitUp(1);
+            proxy.mode(LinkProxy.Mode.OPEN, 0);
+            awaitRetained(third, "bd");
+        }
+    }
+
+    /** Waits until both sides retain these topics of both links, which have one letter each. */
+    private void awaitRetained(Api node, String letters) {
+        for (Api api : List.of(site.api, node)) {
+            Bridged.await(api, "/retains?topic_filter=%2B/state/%2B", answer -> "abcd"
+                    .chars()
+                    .allMatch(letter -> LINKS.stream()
+                            .allMatch(link -> answer.text().contains(link + "/state/" + (char) letter)
+                                    == (letters.indexOf(letter) >= 0))));
+        }
+    }
+
     private void start(LinkProxy proxy) throws Exception {
         int sitePort = BrokerProcess.freePort();
         String ofCluster = link("cluster", proxy.open(sitePort), "'cluster/#'", "'cluster/#'")
@@ -112,7 +159,9 @@ class LinkedClusterIT {
             Path plugins = Files.createDirectories(directory.resolve("node" + node + "/config/plugins"));
             Files.writeString(plugins.resolve(PLUGIN + ".toml"), ofCluster);
         }
-        nodes.brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-link']")
+        nodes.brokerKey(
+                        "plugins.default_startups",
+                        "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-link', 'rmqtt-retainer']")
                 .brokerKey("listener.tcp.external.max_inflight", "256")
                 .brokerKey("listener.tcp.external.max_mqueue_len", "100000")
                 .startAll();
