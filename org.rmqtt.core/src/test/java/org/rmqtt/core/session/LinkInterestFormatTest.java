@@ -8,7 +8,7 @@ import org.rmqtt.test.support.format.FormatSample;
 import org.rmqtt.test.support.format.Sample;
 
 class LinkInterestFormatTest {
-    @FormatSample(file = "bridge-queues/link-interest.txt", writers = LinkInterest.class)
+    @FormatSample(file = "bridge-queues/link-notes.txt", writers = LinkInterest.class)
     void notes(Sample sample) {
         Map<String, Integer> moved = LinkInterest.move(Map.of("a/+/50%/#", 2), "", "plants/7/", 0);
         Map<String, Integer> narrowed = LinkInterest.restrict(moved, List.of("plants/7/a/x/#"));

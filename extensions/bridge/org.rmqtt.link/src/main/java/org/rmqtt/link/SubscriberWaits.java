@@ -61,7 +61,7 @@ final class SubscriberWaits {
         this.updatedNanos = lastConnectNanos - 1;
     }
 
-    /** Sets the links and grants, with the {@code linger} of each. */
+    /** Sets the links and grants, with how long each waits. */
     synchronized void configure(Map<String, Duration> lingers) {
         Map<String, Inflow> next = new HashMap<>();
         lingers.forEach((name, linger) -> {

@@ -28,6 +28,7 @@ class DataFormatsIT {
             "OperatorRequests",
             "ClusterRequest",
             "BackupRequest",
+            "LinkRequest",
             "RestoreRequest",
             "ConfigFiles",
             "ConfigStore",

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -22,6 +23,7 @@ import org.rmqtt.itest.fixture.Props;
 
 /** Requests and loops between a hub and a site. Each test has its own link. */
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("long")
 class LinkInterestIT {
 
     private static final String PREFIX = "plants/7/";

@@ -67,7 +67,7 @@ class ConvergenceTest {
         List<ModelSite> sites = new ArrayList<>();
         for (int i = 0; i < siteCount; i++) {
             ModelSite added = site();
-            added.clockErrorMillis = (random.nextInt(5) - 2) * 10 * YEAR;
+            added.clockErrorMillis = (random.nextInt(5) - 2) * 10L * YEAR;
             sites.forEach(earlier -> link("l" + links.size(), earlier, added));
             sites.add(added);
         }
