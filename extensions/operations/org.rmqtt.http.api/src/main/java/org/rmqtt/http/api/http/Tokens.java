@@ -49,8 +49,8 @@ public final class Tokens {
     /**
      * The file.
      *
-     * @param main the main token as it was set through the API, or null
-     * @param replaced what the configuration had then; when that changes, it counts again
+     * @param main the main token as it was last set through the API or after that by an edit, or null
+     * @param replaced what the configuration had when the API set it; any other value there counts
      */
     private record Stored(String main, String replaced, List<Token> tokens) {
         Stored {
@@ -99,15 +99,19 @@ public final class Tokens {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Takes the main token of the configuration. */
+    /** Accepts the main token of the configuration. If the one that the API has replaced returns there, it stays replaced. */
     public void configure(String main) {
         synchronized (this) {
             configured = hash(main);
-            if (stored.main == null || configured.equals(stored.replaced)) {
+            if (stored.main == null || configured.equals(stored.replaced) || configured.equals(stored.main)) {
                 return;
             }
             overridden = stored.main;
-            stored = new Stored(null, null, stored.tokens);
+            if (NONE.equals(stored.replaced)) {
+                stored = new Stored(null, null, stored.tokens);
+            } else if (!configured.equals(NONE)) {
+                stored = new Stored(configured, stored.replaced, stored.tokens);
+            }
         }
         file.trySave();
     }
@@ -119,7 +123,10 @@ public final class Tokens {
 
     void replaceMainHash(String hash) {
         synchronized (this) {
-            stored = new Stored(hash, configured, stored.tokens);
+            stored = new Stored(
+                    hash,
+                    hash.equals(configured) && stored.replaced != null ? stored.replaced : configured,
+                    stored.tokens);
         }
         file.save();
     }

@@ -61,6 +61,19 @@ class TokensTest {
     }
 
     @Test
+    void aReplacedMainTokenDoesNotReturnWithItsLine() {
+        Tokens tokens = open("a", "file");
+        tokens.replaceMain("api");
+
+        List.of("", "file").forEach(tokens::configure);
+        assertThat(tokens.main()).isEqualTo(Tokens.hash("api"));
+
+        tokens.configure("edited");
+        tokens.replaceMain("edited");
+        assertThat(open("a", "file").main()).isEqualTo(Tokens.hash("edited"));
+    }
+
+    @Test
     void aDamagedFileOpensNothing() throws IOException {
         for (String text : List.of("", "{}", "{\"main\":", "{\"tokens\":[{}]}")) {
             Files.writeString(folder.resolve("a"), text);
