@@ -218,6 +218,10 @@ public final class PluginStarter {
             StaleLinkStatus.clear(runtime);
         }
         afterRecovery.forEach(this::startAtBoot);
+        if (afterRecovery.stream().anyMatch(DefaultPlugins::providesLog)) {
+            // the node may wait long for a quorum, and operators must be able to revoke access meanwhile
+            DefaultPlugins.LATER.forEach(this::limitDeferral);
+        }
         Set<String> cluster = wait.await(late, gate::listen);
         wait.awaitClusterConfig();
         wait.awaitDeployed(required);
