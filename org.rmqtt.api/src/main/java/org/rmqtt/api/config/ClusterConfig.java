@@ -53,6 +53,11 @@ public interface ClusterConfig {
     /** Changes keys of a scope; a null value removes its key. */
     CompletionStage<Long> change(String author, String scope, Map<String, String> values);
 
+    /** As {@link #change}, but completes with 0 and changes nothing if one of the keys is set. Of parallel calls for one key, one succeeds. */
+    default CompletionStage<Long> create(String author, String scope, Map<String, String> values) {
+        throw new UnsupportedOperationException();
+    }
+
     /** Applies and persists, on this node, a change that is meant for all nodes but cannot use the Raft log. Node-local keys are ignored. */
     CompletionStage<Void> changeHere(String scope, Map<String, String> values);
 

@@ -32,6 +32,14 @@ public interface ConfigScope {
      */
     default void suspend(String key) {}
 
+    /**
+     * Whether the cluster gives up a committed value that was removed or replaced by hand on all nodes. That is for credentials, which a
+     * reinstalled node must not get back. Return false while {@link #values} does not reflect the node's files.
+     */
+    default boolean sharesWithdrawals() {
+        return false;
+    }
+
     /** A value as the history may show it. */
     default String shown(String key, String value) {
         return "***";

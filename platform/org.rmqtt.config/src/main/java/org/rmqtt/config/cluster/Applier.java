@@ -120,7 +120,9 @@ final class Applier {
                 byVersion.values().forEach(some -> attempt(scope, some, local, here));
             }
         }
-        seen.put(scope.name(), new Seen(version, local));
+        // such a scope may ignore a withdrawn value, which the next call records as an edit by hand
+        boolean isSettled = reset.isEmpty() || !scope.sharesWithdrawals();
+        seen.put(scope.name(), new Seen(isSettled ? version : -1, local));
         save();
         return !due.isEmpty();
     }
@@ -154,7 +156,12 @@ final class Applier {
         return receipt != null && receipt.version.equals(stamp(entry));
     }
 
-    /** The same for the whole cluster configuration. */
+    /** Whether this node has applied and persisted an entry. */
+    boolean isApplied(String path, Entry entry) {
+        return hasReceipt(path, entry) && !failures.containsKey(path);
+    }
+
+    /** As {@link #apply}, for the whole cluster configuration. */
     boolean applyAll(ConfigScope scope, long version, Map<String, Entry> entries, LocalKeys localKeys) {
         String prefix = scope.name() + "/";
         Map<String, Entry> shared = new HashMap<>(entries);
@@ -195,7 +202,9 @@ final class Applier {
             long original = replaced == applied
                     ? Canonical.digest(initial.get(scope.name()).get(here.apply(key)))
                     : replaced;
-            boolean isFollowUp = before != null && before.applied == replaced;
+            // after a failed write, the value may be in effect in memory already
+            boolean isFollowUp = before != null
+                    && (before.applied == replaced || (replaced == applied && failures.containsKey(path)));
             remember(path, new Receipt(stamp(entry), applied, isFollowUp ? before.original : original));
             failures.remove(path);
         });
@@ -207,7 +216,8 @@ final class Applier {
         return true;
     }
 
-    private static String stamp(Entry entry) {
+    /** Identifies an entry, also among those of another cluster. */
+    static String stamp(Entry entry) {
         return entry.version() + "@" + entry.timeMillis();
     }
 

@@ -61,6 +61,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     private static final long COMPARE_MILLIS = 2000;
     private static final long AWAIT_POLL_MILLIS = 10;
     private static final int AWAIT_POLLS = 300;
+    private static final int MAX_CREATE_ATTEMPTS = 100;
     private static final AuthDecision.Deny BEHIND =
             new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, "the node is applying the cluster configuration");
 
@@ -71,6 +72,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     private final List<ConfigScope> builtIn;
     private final Applier applier;
     private final DriftWatch drift;
+    private final WithdrawalWatch edits;
     private final Revisions revisions;
     private final PendingRevocations revocations;
     private final ScheduledExecutorService thread =
@@ -110,7 +112,12 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
                 new SettingsScope(node, keys, this::localKeys), new PluginsScope(node, () -> registry, barrier));
         applier = new Applier(Path.of(context.getProperty("rmqtt.data.dir")));
         drift = new DriftWatch(this::scopes, this::localKeys, thread);
-        revisions = new Revisions(log, this::scopes, this::localKeys);
+        edits = new WithdrawalWatch(log, this::scopes, applier::isApplied, thread);
+        revisions = new Revisions(
+                log,
+                () -> Stream.concat(scopes().stream(), Stream.of(new AgreedEdits()))
+                        .toList(),
+                this::localKeys);
         revocations = new PendingRevocations(
                 Path.of(context.getProperty("rmqtt.data.dir")), log, this::scopes, applier::appliedVersion, thread);
     }
@@ -146,11 +153,15 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
                 question -> CompletableFuture.supplyAsync(() -> drift.answer(question.bytes()), thread));
         next.answerLater(
                 PendingRevocations.SUBJECT, question -> on(revoker, () -> revocations.answer(question.bytes())));
+        next.answerLater(
+                WithdrawalWatch.SUBJECT,
+                question -> CompletableFuture.supplyAsync(() -> edits.answer(question.bytes()), thread));
         every(POLL_MILLIS, () -> catchUp(false));
         every(COMPARE_MILLIS, () -> {
             catchUp(!applier.failures().isEmpty());
             revocations.tick();
             drift.compare(next);
+            edits.compare(next);
         });
     }
 
@@ -159,6 +170,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
             network = null;
             gone.answerLater(DriftWatch.SUBJECT, null);
             gone.answerLater(PendingRevocations.SUBJECT, null);
+            gone.answerLater(WithdrawalWatch.SUBJECT, null);
             timers.forEach(timer -> timer.cancel(false));
             timers.clear();
             openGate();
@@ -214,7 +226,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
         if (retries || hasReleasedKeys || !scopes().stream().allMatch(scope -> applier.isCurrent(scope, version))) {
             Map<String, Entry> all = log.entries();
             applier.retain(all.keySet());
-            Map<String, Entry> entries = revocations.withoutRevoked(all);
+            Map<String, Entry> entries = revocations.withoutRevoked(AgreedEdits.resolve(all));
             try {
                 builtIn.forEach(scope -> apply(scope, version, entries));
             } finally {
@@ -244,19 +256,23 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     public CompletionStage<Void> whenApplied(long version) {
         return version == 0 && !log.isAvailable()
                 ? CompletableFuture.completedFuture(null)
-                : whenApplied(version, AWAIT_POLLS, thread);
+                : whenReceived(version, AWAIT_POLLS, thread)
+                        .thenRunAsync(
+                                () -> {
+                                    catchUp(false);
+                                    requireApplied(version);
+                                },
+                                thread);
     }
 
-    private CompletionStage<Void> whenApplied(long version, int polls, Executor executor) {
+    private CompletionStage<Void> whenReceived(long version, int polls, Executor executor) {
         return on(executor, () -> {
             if (log.isAvailable() && log.version() >= version) {
-                catchUp(false);
-                requireApplied(version);
                 return CompletableFuture.completedFuture(null);
             } else if (polls == 0) {
                 throw new IllegalStateException("the node has not received version " + version + " yet");
             }
-            return whenApplied(
+            return whenReceived(
                     version, polls - 1, task -> thread.schedule(task, AWAIT_POLL_MILLIS, TimeUnit.MILLISECONDS));
         });
     }
@@ -309,15 +325,41 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
 
     @Override
     public CompletionStage<Long> change(String author, String scope, Map<String, String> values) {
+        Map<String, String> paths = paths(scope, values);
+        return prepare(paths).thenCompose(ready -> submit(() -> revisions.commit(author, paths)));
+    }
+
+    @Override
+    public CompletionStage<Long> create(String author, String scope, Map<String, String> values) {
+        Map<String, String> paths = paths(scope, values);
+        return prepare(paths).thenCompose(ready -> create(author, scope, paths, MAX_CREATE_ATTEMPTS));
+    }
+
+    private CompletionStage<Long> create(String author, String scope, Map<String, String> paths, int attempts) {
+        if (attempts == 0) {
+            throw new IllegalStateException("too many other changes are being committed");
+        }
+        return submit(() ->
+                        revisions.create(author, scope, paths, version -> whenReceived(version, AWAIT_POLLS, thread)))
+                .thenCompose(version -> version == Revisions.CONFLICT
+                        ? create(author, scope, paths, attempts - 1)
+                        : CompletableFuture.completedFuture(version));
+    }
+
+    private static Map<String, String> paths(String scope, Map<String, String> values) {
         Map<String, String> paths = new HashMap<>();
         values.forEach((key, value) -> paths.put(scope + "/" + key, value));
+        return paths;
+    }
+
+    /** Commits the pending removals of keys that are about to be set. */
+    private CompletionStage<Void> prepare(Map<String, String> paths) {
         return on(thread, () -> {
-                    if (isJoining()) {
-                        throw new IllegalStateException(PendingRevocations.NOT_JOINED);
-                    }
-                    return revocations.commitAll(paths.keySet());
-                })
-                .thenCompose(committed -> submit(() -> revisions.commit(author, paths)));
+            if (isJoining()) {
+                throw new IllegalStateException(PendingRevocations.NOT_JOINED);
+            }
+            return revocations.commitAll(paths.keySet());
+        });
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
@@ -19,9 +20,12 @@ import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.config.SettingsLog.Revision;
+import org.rmqtt.support.toml.Canonical;
 
 /** Validates changes against this node's values, and commits them. Confined to one thread, except for {@link #history}. */
 record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<LocalKeys> local) {
+    static final long CONFLICT = -1;
+
     private Optional<ConfigScope> scopeOf(String path) {
         return scopes.get().stream()
                 .filter(scope -> path.startsWith(scope.name() + "/"))
@@ -41,6 +45,42 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
 
     /** Sets keys, which begin with their scopes. */
     CompletionStage<Long> commit(String author, Map<String, String> values) {
+        return append(author, validate(values));
+    }
+
+    /**
+     * Sets keys of a scope, unless one of them is set: then it completes with 0. The log accepts only the first command with an id, and this
+     * one's is derived from the scope's version. So it completes with {@link #CONFLICT} if a parallel call came first.
+     *
+     * @param whenReceived completes when this node has a version
+     */
+    CompletionStage<Long> create(
+            String author, String scope, Map<String, String> values, LongFunction<CompletionStage<?>> whenReceived) {
+        List<Change> changes = validate(values);
+        Map<String, Entry> inLog = log.entries();
+        Map<String, Entry> entries = AgreedEdits.resolve(inLog);
+        if (changes.stream()
+                .anyMatch(change -> change.before() != null
+                        || (entries.containsKey(change.key())
+                                && entries.get(change.key()).value() != null))) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        long scopeVersion = inLog.entrySet().stream()
+                .filter(each -> each.getKey().startsWith(scope + "/"))
+                .mapToLong(each -> each.getValue().version())
+                .max()
+                .orElse(0);
+        return log.append(Canonical.digest("create " + scope + " " + scopeVersion), author, changes)
+                .thenCompose(version -> whenReceived
+                        .apply(version)
+                        .thenApply(received -> log.history().stream()
+                                        .anyMatch(revision -> revision.version() == version
+                                                && revision.changes().equals(changes))
+                                ? version
+                                : CONFLICT));
+    }
+
+    private List<Change> validate(Map<String, String> values) {
         if (!log.isAvailable()) {
             throw new IllegalArgumentException("this node is not a member of a Raft cluster at state level 4");
         }
@@ -55,7 +95,7 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
             changes.add(new Change(path, scope.values().get(keyOf(path)), value));
         });
         byScope.forEach(ConfigScope::check);
-        return append(author, changes);
+        return changes;
     }
 
     private TableNames tables() {

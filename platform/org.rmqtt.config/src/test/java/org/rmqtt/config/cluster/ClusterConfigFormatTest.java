@@ -17,6 +17,7 @@ import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.config.sync.RollbackRisks;
+import org.rmqtt.support.toml.Canonical;
 import org.rmqtt.support.toml.StateFile;
 import org.rmqtt.test.support.format.FormatSample;
 import org.rmqtt.test.support.format.RecordedNetwork;
@@ -74,6 +75,30 @@ class ClusterConfigFormatTest {
                 node.revocations.answer(request).join());
         sample.addProperties(data, "config/pending-revocations");
         assertThat(Revocation.decode(revocation.encode())).isEqualTo(revocation);
+    }
+
+    @FormatSample(
+            file = "cluster-configuration/edits.txt",
+            writers = {WithdrawalWatch.class, AgreedEdits.class})
+    void edits(Sample sample, @TempDir Path data) {
+        RevocationNode.Cluster cluster = new RevocationNode.Cluster();
+        RevocationNode node = new RevocationNode(data, cluster);
+        node.grant("pump", "hash");
+        node.poll();
+        node.users.put("pump", "edited");
+        byte[] response = Long.toString(Canonical.digest("edited")).getBytes(UTF_8);
+        PeerNetwork network = new RecordedNetwork(sample).as(PeerNetwork.class, response, 2L);
+        node.edits.compare(network);
+        node.edits.compare(network);
+        sample.add("response " + WithdrawalWatch.SUBJECT, response);
+        sample.add("response for another entry", node.edits.answer("1".getBytes(UTF_8)));
+
+        SettingsLog.Entry entry = new SettingsLog.Entry("hash", 3, 1000);
+        List.of(
+                        cluster.log.history().get(1).changes().get(0),
+                        AgreedEdits.replacement("users/removed", entry, null),
+                        AgreedEdits.release("users/differing", entry))
+                .forEach(change -> sample.add(change.key(), change.after()));
     }
 
     @FormatSample(file = "cluster-configuration/changes.txt", writers = ClusterConfigSync.class)

@@ -24,6 +24,7 @@ final class RevocationNode implements ConfigScope, SettingsLog {
     boolean hasQuorum = true;
     boolean isMember = true;
     PendingRevocations revocations;
+    WithdrawalWatch edits;
 
     private final Path data;
     private final Cluster cluster;
@@ -47,6 +48,7 @@ final class RevocationNode implements ConfigScope, SettingsLog {
         applier = new Applier(data);
         revocations = new PendingRevocations(
                 data, this, () -> List.of(this), applier::appliedVersion, task -> thread.execute(task));
+        edits = new WithdrawalWatch(this, () -> List.of(this), applier::isApplied, Runnable::run);
     }
 
     void replicate() {
@@ -62,7 +64,11 @@ final class RevocationNode implements ConfigScope, SettingsLog {
         replicate();
         revocations.reconcile();
         if (isMember) {
-            applier.applyAll(this, version(), revocations.withoutRevoked(entries), new LocalKeys(List.of()));
+            applier.applyAll(
+                    this,
+                    version(),
+                    revocations.withoutRevoked(AgreedEdits.resolve(entries)),
+                    new LocalKeys(List.of()));
         }
         revocations.tick();
     }
@@ -110,6 +116,11 @@ final class RevocationNode implements ConfigScope, SettingsLog {
     @Override
     public void suspend(String key) {
         suspended.add(key);
+    }
+
+    @Override
+    public boolean sharesWithdrawals() {
+        return true;
     }
 
     @Override

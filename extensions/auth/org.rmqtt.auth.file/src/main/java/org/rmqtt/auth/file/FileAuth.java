@@ -504,6 +504,12 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         public void suspend(String key) {
             FileAuth.this.suspend(key);
         }
+
+        /** A file that is missing or unreadable has withdrawn nothing. */
+        @Override
+        public boolean sharesWithdrawals() {
+            return users != null && unpersisted.isEmpty();
+        }
     }
 
     @Override

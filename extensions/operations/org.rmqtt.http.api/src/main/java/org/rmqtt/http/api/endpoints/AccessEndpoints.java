@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.rmqtt.api.access.Ban;
@@ -158,7 +159,7 @@ public final class AccessEndpoints {
         JsonObject secrets = new JsonObject();
         for (String name : names) {
             if (!replaces && existing.containsKey(name)) {
-                throw new ApiException(409, "user " + name + " exists; set replace to replace its password");
+                throw exists(name);
             }
             GeneratedSecret generated = new GeneratedSecret();
             if (hashes.put(name, generated.hash()) != null) {
@@ -166,9 +167,21 @@ public final class AccessEndpoints {
             }
             secrets.addProperty(name, generated.secret());
         }
-        CompletionStage<Reply> stored = names.stream().allMatch(name -> changes.requiresLog(USERS, name))
-                ? changes.commit(request.caller(), USERS, hashes)
-                : changes.onEachNode("users.set", Json.of("hashes", Json.GSON.toJsonTree(hashes)));
+        CompletionStage<Reply> stored;
+        if (!names.stream().allMatch(name -> changes.requiresLog(USERS, name))) {
+            stored = changes.onEachNode("users.set", Json.of("hashes", Json.GSON.toJsonTree(hashes)));
+        } else if (replaces) {
+            stored = changes.commit(request.caller(), USERS, hashes);
+        } else {
+            stored = changes.create(
+                    request.caller(),
+                    USERS,
+                    hashes,
+                    () -> exists(names.stream()
+                            .filter(actions.allUsers()::containsKey)
+                            .findFirst()
+                            .orElse(names.get(0))));
+        }
         return stored.thenApply(reply -> {
             JsonObject result = JsonParser.parseString(reply.text()).getAsJsonObject();
             result.add("secrets", secrets);
@@ -176,15 +189,37 @@ public final class AccessEndpoints {
         });
     }
 
-    /** A user that this node does not have may have been added to another node's file by hand, or while this node was partitioned off. */
+    private static ApiException exists(String name) {
+        return new ApiException(409, "user " + name + " exists; set replace to replace its password");
+    }
+
     private CompletionStage<Reply> removeUser(Request request) {
         String name = request.asked("username");
-        boolean requiresLog = changes.requiresLog(USERS, name);
-        if (requiresLog && actions.allUsers().containsKey(name)) {
-            return changes.revoke(request.caller(), USERS, name);
+        if (!changes.requiresLog(USERS, name)) {
+            return changes.onEachNode("user.set", Json.of("username", name));
         }
-        CompletionStage<Reply> removed = changes.onEachNode("user.set", Json.of("username", name));
-        return requiresLog ? removed.thenCompose(found -> changes.revoke(request.caller(), USERS, name)) : removed;
+        return mayExist(name).thenCompose(mayExist -> {
+            if (!mayExist) {
+                throw ApiException.missing("unknown user " + name);
+            }
+            return changes.revoke(request.caller(), USERS, name);
+        });
+    }
+
+    /** A user that this node lacks may be in the log, or in the file of another node, which then removes it at once. */
+    private CompletionStage<Boolean> mayExist(String name) {
+        if (actions.allUsers().containsKey(name)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        CompletionStage<Boolean> anywhere = changes.mayBeCommitted(USERS, name);
+        for (long node : queries.nodes()) {
+            CompletionStage<Boolean> there = queries.ask(node, "user.set", Json.of("username", name))
+                    .handle((removed, failure) -> !(failure != null
+                            && failure.getCause() instanceof ApiException known
+                            && known.status() == 404));
+            anywhere = anywhere.thenCombine(there, Boolean::logicalOr);
+        }
+        return anywhere;
     }
 
     private CompletionStage<Reply> setRules(Request request) {

@@ -133,6 +133,26 @@ public final class ClusterChanges {
         return report(authorize(caller).thenCompose(authorized -> config().change(author(caller), scope, values)));
     }
 
+    /** The same, but fails with the given exception if one of the keys is set. */
+    public CompletionStage<Reply> create(
+            Caller caller, String scope, Map<String, String> values, Supplier<ApiException> exists) {
+        return report(authorize(caller)
+                .thenCompose(authorized -> config().create(author(caller), scope, values))
+                .thenApply(version -> {
+                    if (version == 0) {
+                        throw exists.get();
+                    }
+                    return version;
+                }));
+    }
+
+    /** Whether the log may have a key: it does, or this node cannot reach the quorum to find out. */
+    public CompletionStage<Boolean> mayBeCommitted(String scope, String key) {
+        return log.catchUp(ScopeCommitter.WITHDRAWAL_TIMEOUT)
+                .thenApplyAsync(
+                        isCurrent -> !isCurrent || log.read(scope).values().containsKey(key), executor);
+    }
+
     /** Changes settings of a plug-in. If one of them is node-local, none goes through the log: they may depend on each other. */
     public CompletionStage<Reply> configure(Caller caller, String plugin, JsonObject values) {
         if (!isShared(ClusterConfig.SETTINGS, plugin + "/")

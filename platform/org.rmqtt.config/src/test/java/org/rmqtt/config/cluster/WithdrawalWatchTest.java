@@ -1,0 +1,123 @@
+package org.rmqtt.config.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.config.SettingsLog.Change;
+import org.rmqtt.test.support.format.Stub;
+
+/** What was withdrawn by hand on all nodes does not return on a reinstalled one. */
+class WithdrawalWatchTest {
+    private static final Map<String, String> ADDED = Map.of("pump", "p", "valve", "v");
+
+    @TempDir
+    Path directory;
+
+    private final RevocationNode.Cluster cluster = new RevocationNode.Cluster();
+    private List<RevocationNode> nodes;
+    private List<RevocationNode> running;
+    private int installations;
+
+    @BeforeEach
+    void addUsers() {
+        nodes = Stream.generate(() -> install(Map.of())).limit(3).toList();
+        running = nodes;
+        ADDED.forEach(nodes.get(0)::grant);
+        settle();
+    }
+
+    private RevocationNode install(Map<String, String> file) {
+        RevocationNode node = new RevocationNode(directory.resolve("node" + ++installations), cluster);
+        node.users.putAll(file);
+        node.poll();
+        return node;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the stub returns it as an Object
+    private void round() {
+        for (RevocationNode node : running) {
+            List<RevocationNode> peers =
+                    nodes.stream().filter(other -> other != node).toList();
+            Stub.Answer ask = call -> {
+                RevocationNode peer = peers.get(((Long) call[0]).intValue());
+                return running.contains(peer)
+                        ? CompletableFuture.completedFuture(peer.edits.answer((byte[]) call[2]))
+                        : CompletableFuture.failedFuture(new IllegalStateException("unreachable"));
+            };
+            node.poll();
+            node.edits.compare(Stub.of(PeerNetwork.class, Map.of("peers", List.of(0L, 1L), "ask", ask)));
+        }
+    }
+
+    private void settle() {
+        for (int i = 0; i < 4; i++) {
+            round();
+        }
+    }
+
+    @Test
+    void anEditOfAllFilesIsCommittedOnce() {
+        for (RevocationNode node : nodes) {
+            node.users.remove("pump");
+            node.users.put("valve", "v2");
+        }
+        settle();
+
+        assertThat(cluster.log.version()).isEqualTo(ADDED.size() + 1);
+        assertThat(install(ADDED).users).isEqualTo(Map.of("valve", "v2"));
+        nodes.get(0).pollAfterRollback();
+        assertThat(nodes.get(0).users).isEqualTo(Map.of("valve", "v2"));
+
+        nodes.forEach(node -> node.users.remove("valve"));
+        settle();
+        assertThat(install(Map.of()).users).isEmpty();
+    }
+
+    @Test
+    void nodesThatHaveSetDifferentHashesKeepThem() {
+        nodes.forEach(node -> node.users.put("pump", "salt" + nodes.indexOf(node)));
+        settle();
+
+        assertThat(nodes).map(node -> node.users.get("pump")).containsExactly("salt0", "salt1", "salt2");
+        assertThat(install(Map.of()).users).isEqualTo(Map.of("valve", "v"));
+    }
+
+    @Test
+    void nothingIsCommittedWhileOneNodeHasTheUserOrIsUnreachable() {
+        nodes.subList(0, 2).forEach(node -> node.users.clear());
+        settle();
+        running = nodes.subList(0, 2);
+        settle();
+
+        assertThat(install(Map.of()).users).isEqualTo(ADDED);
+    }
+
+    @Test
+    void aFileThatIsBeingWrittenDoesNotCount() {
+        nodes.forEach(node -> node.users.clear());
+        round();
+        nodes.forEach(node -> node.users.putAll(ADDED));
+        settle();
+
+        assertThat(cluster.log.version()).isEqualTo(ADDED.size());
+    }
+
+    @Test
+    void aLateRecordUndoesNoLaterChange() {
+        Change late =
+                AgreedEdits.replacement("users/pump", cluster.log.entries().get("users/pump"), "by hand");
+        nodes.get(0).revoke("pump", List.of());
+
+        cluster.log.append("late", List.of(late)).toCompletableFuture().join();
+
+        assertThat(install(Map.of()).users).containsOnlyKeys("valve");
+    }
+}
