@@ -343,7 +343,7 @@ public final class HttpApi implements ConfigurationListener {
         forms.addTo(all);
         new ListenerEndpoints(queries, forms, configurations, config, executor).addTo(all);
         new BridgeConfigEndpoints(queries, cluster, plugins, executor).addTo(all);
-        new LinkEndpoint(context, executor).addTo(all);
+        new LinkEndpoint(context, cluster, executor).addTo(all);
         new ZoneEndpoint(runtime).addTo(all);
         new UpdateEndpoints(queries, runtime, config, executor).addTo(all);
         new SettingsEndpoint(queries, config, executor).addTo(all);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.rmqtt.api.access.Ban;
@@ -200,6 +201,8 @@ public final class AccessEndpoints {
         }
         return mayExist(name).thenCompose(mayExist -> {
             if (!mayExist) {
+                // the status is 409 if the plug-in is not running
+                actions.users();
                 throw ApiException.missing("unknown user " + name);
             }
             return changes.revoke(request.caller(), USERS, name);
@@ -214,12 +217,16 @@ public final class AccessEndpoints {
         CompletionStage<Boolean> anywhere = changes.mayBeCommitted(USERS, name);
         for (long node : queries.nodes()) {
             CompletionStage<Boolean> there = queries.ask(node, "user.set", Json.of("username", name))
-                    .handle((removed, failure) -> !(failure != null
-                            && failure.getCause() instanceof ApiException known
-                            && known.status() == 404));
+                    .handle((removed, failure) -> failure == null || !isAbsent(failure));
             anywhere = anywhere.thenCombine(there, Boolean::logicalOr);
         }
         return anywhere;
+    }
+
+    /** Whether a node has answered that it lacks the user, or the plug-in. */
+    private static boolean isAbsent(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof ApiException known && (known.status() == 404 || known.status() == 409);
     }
 
     private CompletionStage<Reply> setRules(Request request) {
@@ -287,13 +294,22 @@ public final class AccessEndpoints {
         Ban.Kind kind = AccessActions.checked(() -> Ban.Kind.of(request.asked("kind")));
         String value = request.asked("value");
         return changes.authorize(request.caller())
-                .thenCompose(authorized ->
-                        AccessActions.checked(() -> keeper().lift(kind, value)).exceptionally(AccessEndpoints::fail))
-                .thenApply(wasThere -> {
-                    if (!wasThere) {
-                        throw ApiException.missing("ban not found");
-                    }
-                    return Reply.bool(true);
-                });
+                .thenCompose(authorized -> AccessActions.checked(() -> lift(kind, value)));
+    }
+
+    private CompletionStage<Reply> lift(Ban.Kind kind, String value) {
+        Bans keeper = keeper();
+        boolean wasBanned = keeper.find(kind, value).isPresent();
+        return keeper.lift(kind, value).handle((wasThere, failure) -> {
+            if (failure != null) {
+                // it may be in effect, but not persisted
+                return wasBanned && keeper.find(kind, value).isEmpty()
+                        ? Reply.bool(true).withNotice(Failures.reason(failure))
+                        : fail(failure);
+            } else if (!wasThere) {
+                throw ApiException.missing("ban not found");
+            }
+            return Reply.bool(true);
+        });
     }
 }

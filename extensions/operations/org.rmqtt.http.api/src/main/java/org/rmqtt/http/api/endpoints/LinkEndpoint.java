@@ -2,7 +2,6 @@ package org.rmqtt.http.api.endpoints;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.osgi.framework.BundleContext;
@@ -13,10 +12,11 @@ import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
+import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.support.link.LinkSetup;
 
 /** Grants a link, as {@code rmqttd link add} does. */
-public record LinkEndpoint(BundleContext context, Executor executor) {
+public record LinkEndpoint(BundleContext context, ClusterChanges changes, Executor executor) {
     private static final int MAX_FILTERS = 1000;
 
     public void addTo(List<Endpoint> all) {
@@ -42,7 +42,8 @@ public record LinkEndpoint(BundleContext context, Executor executor) {
                 body.flag("replace", false));
         String author =
                 request.caller().name().isEmpty() ? "(API)" : request.caller().name();
-        return CompletableFuture.supplyAsync(() -> grant(author, wanted), executor)
+        return changes.authorize(request.caller())
+                .thenApplyAsync(authorized -> grant(author, wanted), executor)
                 .thenApply(granted -> Reply.json(Json.of(
                         "name",
                         wanted.name(),
