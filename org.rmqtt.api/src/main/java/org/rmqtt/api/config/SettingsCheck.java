@@ -75,4 +75,13 @@ public interface SettingsCheck {
     default List<String> checkRollback(Table settings, Path dataDir) {
         return List.of();
     }
+
+    /**
+     * The same, for a check that reads the files that the settings name.
+     *
+     * @param files as for {@link #checkUsable}
+     */
+    default List<String> checkRollback(Table settings, Function<String, Path> files, Path dataDir) {
+        return checkRollback(settings, dataDir);
+    }
 }

@@ -92,7 +92,7 @@ public final class ConfigCheck {
             check.problems.add(new Problem(Problem.Severity.ERROR, e.getMessage()));
         }
         if (check.loaded != null && List.of(arguments).contains(ROLLBACK)) {
-            check.checkRollback(Path.of(arguments[1]));
+            check.checkRollback(files.main(), Path.of(arguments[1]));
         }
         int exitCode = check.sumUp();
         // with an error, values are missing from what was loaded
@@ -104,14 +104,14 @@ public final class ConfigCheck {
         return exitCode;
     }
 
-    private void checkRollback(Path dataDir) {
+    private void checkRollback(Path mainFile, Path dataDir) {
         for (NewKeys.Found found : NewKeys.in(loaded, catalog, dataDir)) {
             NodeConfig.Value value = found.setting().value();
             problems.add(new Problem(
                     Problem.Severity.WARNING,
                     (value.location().isEmpty() ? value.source() : value.location()) + ": " + found.advice()));
         }
-        RollbackRisks.of(loaded, catalog, dataDir)
+        RollbackRisks.of(loaded, catalog, mainFile, dataDir)
                 .forEach(risk -> problems.add(new Problem(Problem.Severity.WARNING, risk)));
     }
 

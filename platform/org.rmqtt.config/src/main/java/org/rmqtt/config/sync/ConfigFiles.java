@@ -75,7 +75,7 @@ public final class ConfigFiles {
     }
 
     /** The file of the node itself, or null for the built-in default. */
-    Path main() {
+    public Path main() {
         return main;
     }
 

@@ -413,7 +413,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     @Override
     public List<String> rollbackRisks() {
-        return RollbackRisks.of(store.loaded(), catalog, data);
+        return RollbackRisks.of(store.loaded(), catalog, files.main(), data);
     }
 
     @Override

@@ -5,7 +5,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.config.key.PluginCatalog;
@@ -22,13 +25,14 @@ public final class RollbackRisks {
         return new StateFile(dataDir.resolve("config").resolve("pending-revocations"));
     }
 
-    /** One sentence for each risk, with its remedy. */
-    public static List<String> of(Loaded loaded, PluginCatalog catalog, Path dataDir) {
+    /** One sentence for each risk, with its remedy. {@code mainFile} is null if the node has none. */
+    public static List<String> of(Loaded loaded, PluginCatalog catalog, Path mainFile, Path dataDir) {
+        String main = Objects.toString(mainFile, null);
         List<String> risks = new ArrayList<>();
         for (String plugin : loaded.started(catalog)) {
             Section section = catalog.of(plugin);
             if (section != null) {
-                risks.addAll(ofPlugin(plugin, section, loaded, dataDir));
+                risks.addAll(ofPlugin(plugin, section, loaded, name -> ConfigFile.beside(main, name), dataDir));
             }
         }
         try {
@@ -43,14 +47,15 @@ public final class RollbackRisks {
         return risks;
     }
 
-    private static List<String> ofPlugin(String plugin, Section section, Loaded loaded, Path dataDir) {
+    private static List<String> ofPlugin(
+            String plugin, Section section, Loaded loaded, Function<String, Path> files, Path dataDir) {
         List<String> risks = new ArrayList<>();
         try {
             Table settings = section.component()
                     .read(loaded.properties().getOrDefault(section.pid(), Map.of()))
                     .settings();
             for (SettingsCheck check : section.component().checks()) {
-                risks.addAll(check.checkRollback(settings, dataDir));
+                risks.addAll(check.checkRollback(settings, files, dataDir));
             }
         } catch (RuntimeException | LinkageError e) {
             risks.add("the rollback check of " + plugin + " failed: " + e);

@@ -40,7 +40,8 @@ class NewKeysIT {
     }
 
     private List<String> risks(String token) {
-        return RollbackRisks.of(load("rmqtt-http-api", "http_bearer_token = '" + token + "'", Map.of()), PLUGINS, data);
+        return RollbackRisks.of(
+                load("rmqtt-http-api", "http_bearer_token = '" + token + "'", Map.of()), PLUGINS, null, data);
     }
 
     private static Loaded load(String file, String toml, Map<String, String> environment) {

@@ -123,6 +123,11 @@ final class WithdrawnPasswords {
         return rest;
     }
 
+    /** Whether the password file has lost entries since the node has last read it. */
+    boolean hasUnloadedWithdrawals() throws IOException {
+        return !digests(file.readIfPresent()).containsAll(read(LOADED));
+    }
+
     /** A directory may have become read-only, or writable, so both places count. */
     private Set<String> read(String suffix) throws IOException {
         Set<String> digests = new LinkedHashSet<>();
