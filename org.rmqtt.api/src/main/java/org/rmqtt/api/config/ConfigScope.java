@@ -33,8 +33,9 @@ public interface ConfigScope {
     default void suspend(String key) {}
 
     /**
-     * Whether the cluster gives up a committed value that was removed or replaced by hand on all nodes. That is for credentials, which a
-     * reinstalled node must not get back. Return false while {@link #values} does not reflect the node's files.
+     * Whether the values are credentials, which the log must not bring back. The cluster then gives up a value that was removed or replaced
+     * by hand on all nodes, and a node commits its withdrawals again if a restored log lacks them. Return false while {@link #values} does
+     * not reflect the node's files.
      */
     default boolean sharesWithdrawals() {
         return false;

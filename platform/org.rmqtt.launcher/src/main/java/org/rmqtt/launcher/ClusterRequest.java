@@ -51,6 +51,9 @@ record ClusterRequest(String verb, String argument) implements ToolRequest {
                 (done ? out : err).println("rmqttd: " + lines.get(2));
                 if (done && verb.equals("restore")) {
                     out.println(RestoreReport.ACCESS_NOTICE);
+                } else if (done && verb.equals("recover")) {
+                    out.println(
+                            "Access that was removed while this node was cut off may be granted again. Repeat those removals, password changes and bans.");
                 }
                 return done ? 0 : 1;
             }

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.support.toml.Canonical;
 import org.rmqtt.support.toml.StateFile;
@@ -39,6 +40,9 @@ final class Applier {
     private final Map<String, Map<String, String>> initial = new HashMap<>();
 
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
+    /** By their keys; see {@link #lostChanges}. */
+    private final Map<String, Change> lost = new TreeMap<>();
+
     private boolean isUnsaved;
 
     /**
@@ -52,6 +56,13 @@ final class Applier {
         static Receipt parse(String line) {
             String[] parts = line.split(" ");
             return new Receipt(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+        }
+
+        /** Whether it is later than an entry, by both version and time. */
+        boolean isAfter(Entry entry) {
+            int at = version.indexOf('@');
+            return Long.parseLong(version.substring(0, at)) > entry.version()
+                    && Long.parseLong(version.substring(at + 1)) >= entry.timeMillis();
         }
 
         String line() {
@@ -83,13 +94,19 @@ final class Applier {
         initial.computeIfAbsent(scope.name(), name -> new HashMap<>(local));
         Map<String, Entry> due = new TreeMap<>();
         Set<String> reset = new TreeSet<>();
+        lost.keySet().removeIf(path -> path.startsWith(scope.name() + "/"));
         latest(scope, entries, here).forEach((key, entry) -> {
             String path = scope.name() + "/" + key;
             Receipt receipt = receipts().get(path);
-            if (!hasReceipt(path, entry)) {
+            String own = local.get(here.apply(key));
+            if (isOutdatedCredential(scope, entry, receipt, own)) {
+                if (Canonical.digest(own) == receipt.applied) {
+                    lost.put(path, new Change(path, entry.value(), own));
+                }
+            } else if (!hasReceipt(path, entry)) {
                 due.put(key, entry);
             } else if (receipt.original != receipt.applied) {
-                long digest = Canonical.digest(local.get(here.apply(key)));
+                long digest = Canonical.digest(own);
                 if (digest == receipt.original && (isStart || failures.containsKey(path))) {
                     if (isStart) {
                         reset.add(key);
@@ -125,6 +142,20 @@ final class Applier {
         seen.put(scope.name(), new Seen(isSettled ? version : -1, local));
         save();
         return !due.isEmpty();
+    }
+
+    /** Whether the log was restored or recovered to a credential that this node has seen removed or replaced since. */
+    private static boolean isOutdatedCredential(ConfigScope scope, Entry entry, Receipt receipt, String own) {
+        return receipt != null
+                && entry.value() != null
+                && !entry.value().equals(own)
+                && receipt.isAfter(entry)
+                && scope.sharesWithdrawals();
+    }
+
+    /** The removals and replacements of credentials that this node has applied, and that the log has lost. */
+    List<Change> lostChanges() {
+        return List.copyOf(lost.values());
     }
 
     /**

@@ -112,7 +112,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
                 new SettingsScope(node, keys, this::localKeys), new PluginsScope(node, () -> registry, barrier));
         applier = new Applier(Path.of(context.getProperty("rmqtt.data.dir")));
         drift = new DriftWatch(this::scopes, this::localKeys, thread);
-        edits = new WithdrawalWatch(log, this::scopes, applier::isApplied, thread);
+        edits = new WithdrawalWatch(log, this::scopes, applier, thread);
         revisions = new Revisions(
                 log,
                 () -> Stream.concat(scopes().stream(), Stream.of(new AgreedEdits()))

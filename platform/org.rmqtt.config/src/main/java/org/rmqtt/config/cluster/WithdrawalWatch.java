@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.cluster.PeerNetwork;
@@ -25,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the credentials of the log that were removed or replaced by hand on all nodes, and commits that as {@link AgreedEdits}. A node with
- * an empty data directory would otherwise get them from the log again. Confined to one thread.
+ * an empty data directory would otherwise get them from the log again. It also commits the withdrawals that a restored log has lost.
+ * Confined to one thread.
  *
  * <p>A request lists the digests of entries, one per line. The response has a line for each: the digest of the node's own value if it has
  * edited that entry too, and otherwise a dash.
@@ -44,7 +44,7 @@ final class WithdrawalWatch {
 
     private final SettingsLog log;
     private final Supplier<List<ConfigScope>> scopes;
-    private final BiPredicate<String, Entry> isApplied;
+    private final Applier applier;
     private final Executor thread;
 
     /** What {@link #edits} was computed from. */
@@ -67,21 +67,17 @@ final class WithdrawalWatch {
         }
     }
 
-    /** {@code isApplied} says whether this node has applied and persisted an entry. */
-    WithdrawalWatch(
-            SettingsLog log,
-            Supplier<List<ConfigScope>> scopes,
-            BiPredicate<String, Entry> isApplied,
-            Executor thread) {
+    WithdrawalWatch(SettingsLog log, Supplier<List<ConfigScope>> scopes, Applier applier, Executor thread) {
         this.log = log;
         this.scopes = scopes;
-        this.isApplied = isApplied;
+        this.applier = applier;
         this.thread = thread;
     }
 
     /** Called periodically, after the log is applied. An edit counts when it is seen twice in a row, because a file may be half written. */
     void compare(PeerNetwork network) {
         previous = edits;
+        commitLostChanges();
         refresh();
         List<Edit> lasting = edits.values().stream().filter(this::isLasting).toList();
         if (isInFlight || lasting.isEmpty()) {
@@ -106,6 +102,21 @@ final class WithdrawalWatch {
                                 asked,
                                 answers.stream().map(CompletableFuture::join).toList()),
                         thread)
+                .whenCompleteAsync((done, failure) -> isInFlight = false, thread);
+    }
+
+    private void commitLostChanges() {
+        List<Change> lost = applier.lostChanges().stream().limit(MAX_KEYS).toList();
+        if (isInFlight || lost.isEmpty() || !log.isAvailable()) {
+            return;
+        }
+        isInFlight = true;
+        var unused = log.append(Canonical.digest(log.version() + " " + lost), "(restored by a node)", lost)
+                .thenAccept(version -> LOG.warn(
+                        "Committed {} removals or new passwords again that the restored cluster state lacked, as version {}: {}",
+                        lost.size(),
+                        version,
+                        lost.stream().limit(MAX_NAMED).toList()))
                 .whenCompleteAsync((done, failure) -> isInFlight = false, thread);
     }
 
@@ -176,7 +187,7 @@ final class WithdrawalWatch {
             String value = values.get(path.substring(slash + 1));
             if (entry.value().equals(value)) {
                 return;
-            } else if (isApplied.test(path, entry)) {
+            } else if (applier.isApplied(path, entry)) {
                 Edit edit = new Edit(path, entry, value);
                 found.put(edit.id(), edit);
             } else {

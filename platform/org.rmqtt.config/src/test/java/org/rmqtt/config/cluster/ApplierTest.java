@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.SettingsLog.Entry;
+import org.rmqtt.test.support.format.Stub;
 
 /** Whether the cluster's value or the node's own one wins. */
 class ApplierTest {
@@ -107,5 +108,24 @@ class ApplierTest {
         scope.values.put("a", "shipped");
         restart();
         assertThat(scope.values).containsEntry("a", "second");
+    }
+
+    /** An earlier release would take the missing key for a reset, and put it back. */
+    @Test
+    void aWithdrawnValueThatTheScopeIgnoresIsRecordedAsAnEdit() {
+        commit("b", "cluster");
+        ConfigScope ignoring =
+                Stub.of(ConfigScope.class, Map.of("name", "test", "values", Map.of(), "sharesWithdrawals", true));
+        applier = new Applier(directory);
+        for (int poll = 0; poll < 2; poll++) {
+            if (!applier.isCurrent(ignoring, version)) {
+                applier.apply(ignoring, version, entries, same -> same);
+            }
+        }
+
+        scope.values.remove("b");
+        restart();
+
+        assertThat(scope.values).doesNotContainKey("b");
     }
 }

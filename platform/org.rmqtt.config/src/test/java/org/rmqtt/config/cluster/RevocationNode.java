@@ -48,7 +48,7 @@ final class RevocationNode implements ConfigScope, SettingsLog {
         applier = new Applier(data);
         revocations = new PendingRevocations(
                 data, this, () -> List.of(this), applier::appliedVersion, task -> thread.execute(task));
-        edits = new WithdrawalWatch(this, () -> List.of(this), applier::isApplied, Runnable::run);
+        edits = new WithdrawalWatch(this, () -> List.of(this), applier, Runnable::run);
     }
 
     void replicate() {

@@ -21,7 +21,7 @@ class WithdrawalWatchTest {
     @TempDir
     Path directory;
 
-    private final RevocationNode.Cluster cluster = new RevocationNode.Cluster();
+    private RevocationNode.Cluster cluster = new RevocationNode.Cluster();
     private List<RevocationNode> nodes;
     private List<RevocationNode> running;
     private int installations;
@@ -119,5 +119,29 @@ class WithdrawalWatchTest {
         cluster.log.append("late", List.of(late)).toCompletableFuture().join();
 
         assertThat(install(Map.of()).users).containsOnlyKeys("valve");
+    }
+
+    @Test
+    void aNodeThatIsAheadOfARecoveredLogCommitsItsWithdrawalsAgain() {
+        RevocationNode.Cluster recovered = new RevocationNode.Cluster();
+        cluster.log.history().forEach(each -> recovered
+                .log
+                .append(each.author(), each.changes())
+                .toCompletableFuture()
+                .join());
+        running = nodes.subList(0, 2);
+        nodes.get(0).revoke("pump", List.of());
+        nodes.get(0).grant("valve", "v2");
+        settle();
+
+        cluster = recovered;
+        installations = 0;
+        nodes = nodes.stream().map(node -> install(node.users)).toList();
+        running = nodes;
+        assertThat(nodes.get(0).users).isEqualTo(Map.of("valve", "v2"));
+        settle();
+
+        assertThat(nodes).map(node -> node.users).containsOnly(Map.of("valve", "v2"));
+        assertThat(cluster.log.version()).isEqualTo(ADDED.size() + 1);
     }
 }

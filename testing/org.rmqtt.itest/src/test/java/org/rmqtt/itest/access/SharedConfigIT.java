@@ -246,6 +246,36 @@ class SharedConfigIT {
         }
     }
 
+    @Test
+    void aUserThatAllPasswordFilesHaveDroppedLeavesTheLog() throws Exception {
+        change(api(1), "PUT", "/users", "{'username': 'stays', 'password': 'pw'}");
+        change(api(1), "POST", "/users/secrets", "{'usernames': ['dropped']}");
+        for (int node = 1; node <= 3; node++) {
+            Path passwd = directory.resolve("node" + node + "/config/passwd");
+            Files.writeString(passwd, Files.readString(passwd).replaceAll("dropped:.*\n", ""));
+        }
+
+        api(1).await("/config/history", answer -> answer.text().contains("edited/users/dropped"));
+
+        change(api(2), "POST", "/users/secrets", "{'usernames': ['dropped']}");
+        for (String user : List.of("stays", "dropped")) {
+            change(api(1), "DELETE", "/users?username=" + user, null);
+        }
+        assertThat(api(1).call("DELETE", "/users?username=dropped", null).status())
+                .isEqualTo(404);
+    }
+
+    @Test
+    void aNodeThatWaitsForAQuorumHasItsApi(@TempDir Path other) throws Exception {
+        // the fixture would disable a plug-in that the line does not name
+        try (ClusterNodes alone = new ClusterNodes(other, 3)
+                .bootTimeout("10m")
+                .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft'] # and not rmqtt-http-api")) {
+            alone.launch(1);
+            alone.await(1, "HTTP API listening");
+        }
+    }
+
     /** Runs after the others, because it restarts two nodes. */
     @Test
     @Order(Integer.MAX_VALUE - 1)

@@ -508,7 +508,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         /** A file that is missing or unreadable has withdrawn nothing. */
         @Override
         public boolean sharesWithdrawals() {
-            return users != null && unpersisted.isEmpty();
+            return users != null;
         }
     }
 
