@@ -1,6 +1,7 @@
 package org.rmqtt.ban;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,6 +39,7 @@ import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
@@ -50,11 +52,11 @@ import org.slf4j.LoggerFactory;
 /** {@code rmqtt-ban}. One thread changes the table, writes it and talks to other nodes. */
 @Component(
         name = BanKeeper.PID,
-        service = {Bans.class, PluginFigures.class},
+        service = {Bans.class, PluginFigures.class, Backup.class},
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = BanConfig.class)
-public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
+public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup {
     static final String PID = "org.rmqtt.ban";
     private static final String NAME = "rmqtt-ban";
     private static final Logger LOG = LoggerFactory.getLogger(BanKeeper.class);
@@ -352,6 +354,22 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
             }
             unwritten = e;
         }
+    }
+
+    /** Adds the bans that are in effect, if their file is behind. */
+    @Override
+    public CompletionStage<?> into(Path directory) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        if (unwritten != null) {
+                            new BanFile(directory.resolve(file.path().getFileName())).write(table.all());
+                        }
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e.getMessage(), e);
+                    }
+                },
+                thread);
     }
 
     private void upkeep() {

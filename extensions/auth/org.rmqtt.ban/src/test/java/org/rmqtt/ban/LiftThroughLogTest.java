@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -31,9 +32,11 @@ class LiftThroughLogTest {
     private volatile boolean hasQuorum;
     private ConfigScope scope;
     private BanKeeper bans;
+    private Path dataDir;
 
     @BeforeEach
     void ban(@TempDir Path data) {
+        dataDir = data;
         Stub.Answer register = call -> {
             if (call[1] instanceof ConfigScope registered) {
                 scope = registered;
@@ -86,5 +89,18 @@ class LiftThroughLogTest {
         await(bans.add(FOREVER));
         scope.apply(lift);
         assertThat(bans.all()).containsExactly(FOREVER);
+    }
+
+    @Test
+    void aBackupHasABanThatIsNotPersisted(@TempDir Path staging) throws IOException {
+        Files.createDirectories(dataDir.resolve("bans.new/occupied"));
+        Ban ban = Ban.of("clientid", "thief", "forever", "");
+        assertThatThrownBy(() -> await(bans.add(ban))).hasStackTraceContaining("not yet persisted");
+
+        bans.into(staging).toCompletableFuture().join();
+
+        assertThat(new BanFile(staging.resolve("bans")).read())
+                .map(BanRecord::ban)
+                .containsOnly(FOREVER, ban);
     }
 }

@@ -72,7 +72,10 @@ public final class Inventory {
         return inventory;
     }
 
-    /** What {@code staging} has replaces the files of the same top-level name, which the node is writing. */
+    /**
+     * What {@code staging} has replaces the files of the same top-level name, which the node is writing. Plug-ins share {@code config}, so there it
+     * replaces single files.
+     */
     public static Inventory ofRunningNode(NodeLayout layout, Path staging, ExternalFiles external, Locks locks)
             throws IOException {
         Inventory inventory = new Inventory(layout);
@@ -95,8 +98,9 @@ public final class Inventory {
         Map<String, Path> journals = Map.of(
                 DataFiles.SESSIONS, settings.sessionsDir(nodeId),
                 DataFiles.MESSAGES, layout.dataDir().resolve(DataFiles.MESSAGES));
-        Set<String> covered =
-                entries.keySet().stream().map(name -> name.split("/", 2)[0]).collect(Collectors.toSet());
+        Set<String> covered = entries.keySet().stream()
+                .map(name -> name.startsWith("config/") ? name : name.split("/", 2)[0])
+                .collect(Collectors.toSet());
         for (Map.Entry<String, Path> journal : journals.entrySet()) {
             if (!covered.contains(journal.getKey())) {
                 if (!locks.tryLockJournal(journal.getValue())) {

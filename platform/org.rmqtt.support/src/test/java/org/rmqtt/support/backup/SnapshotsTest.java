@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,5 +50,26 @@ class SnapshotsTest {
                 .withMessageContainingAll(data.toString(), "and to " + System.getProperty("java.io.tmpdir"));
         assertThat(attempts).hasSize(2).allSatisfy(directory -> assertThat(directory)
                 .doesNotExist());
+    }
+
+    @Test
+    void aSnapshotInTheSharedDirectoryReplacesOnlyItsOwnFile(@TempDir Path data, @TempDir Path staging)
+            throws IOException {
+        Files.createDirectories(data.resolve("config"));
+        Files.writeString(data.resolve("config/users"), "outdated");
+        Path other = Files.writeString(data.resolve("config/other"), "");
+        Path users = Files.writeString(
+                Files.createDirectories(staging.resolve("config")).resolve("users"), "");
+
+        try (Locks locks = new Locks()) {
+            assertThat(Inventory.ofRunningNode(
+                                    NodeLayout.current(data, null, null, "1"),
+                                    staging,
+                                    Inventory.ExternalFiles.OMIT,
+                                    locks)
+                            .entries())
+                    .containsEntry("config/users", users)
+                    .containsEntry("config/other", other);
+        }
     }
 }

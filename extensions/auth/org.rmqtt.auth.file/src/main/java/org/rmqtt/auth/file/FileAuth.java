@@ -1,6 +1,7 @@
 package org.rmqtt.auth.file;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -40,6 +41,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.DeliveryInterceptor;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PluginFigures;
@@ -59,11 +61,11 @@ import org.slf4j.LoggerFactory;
 /** {@code rmqtt-auth-file}. */
 @Component(
         name = FileAuth.PID,
-        service = {Users.class, PluginFigures.class, AlarmSource.class},
+        service = {Users.class, PluginFigures.class, AlarmSource.class, Backup.class},
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = FileConfig.class)
-public final class FileAuth implements Authenticator, Authorizer, Users, PluginFigures, AlarmSource {
+public final class FileAuth implements Authenticator, Authorizer, Users, PluginFigures, AlarmSource, Backup {
     static final String PID = "org.rmqtt.auth.file";
     private static final String NAME = "rmqtt-auth-file";
     private static final Logger LOG = LoggerFactory.getLogger(FileAuth.class);
@@ -476,6 +478,25 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             }
         } catch (IOException e) {
             LOG.debug("Failed to persist the removal of users again", e);
+        }
+    }
+
+    /** Adds the changes that are in effect but not persisted, as overrides of the password file. */
+    @Override
+    public CompletionStage<?> into(Path directory) {
+        return CompletableFuture.runAsync(() -> copyUnpersisted(directory), watcher);
+    }
+
+    private synchronized void copyUnpersisted(Path directory) {
+        Map<String, String> changes = new HashMap<>();
+        unwritten.forEach((name, user) -> changes.put(name, user.hash()));
+        unpersisted.forEach(name -> changes.put(name, null));
+        try {
+            if (!changes.isEmpty()) {
+                overrides.copyTo(directory, changes, configured);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 

@@ -87,6 +87,14 @@ final class UserOverrides {
         }
     }
 
+    /** Writes the overrides with further changes to another data directory. */
+    void copyTo(Path dataDir, Map<String, String> hashes, Map<String, PasswordFile.User> configured)
+            throws IOException {
+        UserOverrides copy = in(dataDir);
+        copy.file.write(read());
+        copy.put(hashes, configured);
+    }
+
     /** An editor may add or remove trailing spaces, and the entry of a deleted user ends with one. */
     private Map<String, String> read() throws IOException {
         Map<String, String> stored = file.read();

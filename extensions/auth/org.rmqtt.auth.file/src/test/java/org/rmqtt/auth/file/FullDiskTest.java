@@ -109,4 +109,17 @@ class FullDiskTest {
         assertThat(removal.get()).isTrue();
         assertThat(passwd).content().doesNotContain("pump");
     }
+
+    @Test
+    void aBackupHasTheRemovalsThatAreInEffect(@TempDir Path restored) throws IOException {
+        failWrites(passwd);
+        failWrites(overrides);
+        assertThatIOException().isThrownBy(() -> auth.remove("pump"));
+
+        auth.into(restored).toCompletableFuture().join();
+
+        stop();
+        auth = TestAuth.start(restored, Files.copy(passwd, restored.resolve("passwd")));
+        assertThat(auth.all()).containsOnlyKeys("valve");
+    }
 }

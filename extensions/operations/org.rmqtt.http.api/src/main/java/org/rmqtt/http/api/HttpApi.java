@@ -355,6 +355,7 @@ public final class HttpApi implements ConfigurationListener {
         services.add(context.registerService(AuditLog.class, audit, null));
         services.add(context.registerService(ConfigScope.class, new TokenScope(tokens), null));
         services.add(context.registerService(ConfigScope.class, logins.configScope(), null));
+        services.add(context.registerService(Backup.class, this::backUpAccess, null));
         services.add(context.registerService(Logins.class, logins, null));
         services.add(context.registerService(
                 BrokerListener.class,
@@ -407,6 +408,17 @@ public final class HttpApi implements ConfigurationListener {
 
     private JsonArray alarmMeters() {
         return alarms.meters();
+    }
+
+    /** Adds the changes that are in effect, but not persisted. */
+    private CompletionStage<?> backUpAccess(Path directory) {
+        try {
+            tokens.file().copyIfBehind(directory);
+            logins.accountFile().copyIfBehind(directory);
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Only the main token needs the thread of the cluster configuration, which may be waiting for a disk. */

@@ -16,7 +16,7 @@ public final class MirrorFile<T> {
     private final Path path;
     private final Supplier<T> current;
     private final Function<T, byte[]> encoder;
-    private T written;
+    private volatile T written;
     private volatile String failure = "";
 
     /** {@code initial} is the state that was read from the file. */
@@ -66,6 +66,14 @@ public final class MirrorFile<T> {
                 OwnerFile.write(path, bytes);
             }
             written = state;
+        }
+    }
+
+    /** For a backup: writes the current state to a directory, under the file's name, if the file is behind. */
+    public void copyIfBehind(Path directory) throws IOException {
+        T state = current.get();
+        if (!state.equals(written)) {
+            OwnerFile.write(directory.resolve(path.getFileName()), encoder.apply(state));
         }
     }
 

@@ -17,6 +17,7 @@ import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.operation.AuditLog;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Caller;
+import org.rmqtt.http.api.http.MirrorFile;
 import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.NodeQueries;
@@ -62,6 +63,10 @@ public final class LoginService implements Logins {
     /** The accounts as a part of the cluster configuration. */
     public ConfigScope configScope() {
         return new AccountScope(accounts, changes::refresh);
+    }
+
+    public MirrorFile<?> accountFile() {
+        return accounts.file();
     }
 
     public boolean hasAccounts() {

@@ -2,6 +2,8 @@ package org.rmqtt.http.api.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -343,6 +345,27 @@ class AccountChangesTest {
         first.tick();
         first.restart();
         isWithdrawn.accept(first);
+    }
+
+    @Test
+    void aBackupOnAFullDiskHasTheWithdrawals(@TempDir Path staging) throws IOException {
+        cluster.usesLog = false;
+        createAdministrators();
+        first.createToken("ci");
+        first.fillDisk(true);
+        first.remove("bob");
+        first.revokeToken("ci");
+
+        first.accounts.file().copyIfBehind(staging);
+        first.tokens.file().copyIfBehind(staging);
+
+        first.restore(Map.of(
+                "accounts",
+                Files.readString(staging.resolve("accounts")),
+                "tokens",
+                Files.readString(staging.resolve("tokens"))));
+        assertThat(first.accounts.existing()).map(Account::name).containsExactly("ada");
+        assertThat(first.tokenHashes()).isEmpty();
     }
 
     @Test
