@@ -60,6 +60,7 @@ final class SetupCommands {
         CommandSpec revoke =
                 add(cert, "revoke", "Revokes all certificates of a name. The broker disconnects the device.");
         parameter(revoke, "NAME", LISTED_NAME);
+        flag(revoke, "--serial", "NAME is the hexadecimal serial number of one certificate, which need not be listed.");
         CommandSpec listen = add(cert, "listen", "Adds a listener on which devices log in with their certificates.");
         option(listen, "--addr", "HOST:PORT", "Its address. Default: 0.0.0.0:8884.");
         for (CommandSpec each : new CommandSpec[] {issue, renew}) {

@@ -24,11 +24,19 @@ record CertCommand(Arguments arguments) {
             switch (command) {
                 case "issue" -> issue(commands, argument(1), argument(2));
                 case "renew" -> commands.renew(argument(1), certOptions(), arguments.has("--new-key"));
-                case "revoke" -> commands.revoke(argument(1));
+                case "revoke" -> revoke(commands, argument(1));
                 default -> commands.listen(arguments.value("--addr", ADDRESS));
             }
         } catch (GeneralSecurityException e) {
             throw new IOException("failed to sign with the CA: " + e, e);
+        }
+    }
+
+    private void revoke(CertCommands commands, String name) throws IOException, GeneralSecurityException {
+        if (arguments.has("--serial")) {
+            commands.revokeSerial(name);
+        } else {
+            commands.revoke(name);
         }
     }
 

@@ -378,6 +378,36 @@ class CertCommandTest {
     }
 
     @Test
+    void aRestoredDirectoryLosesNoRevocationAndRevokesWhatItDoesNotList() throws Exception {
+        init();
+        Path crl = root.resolve("crl.pem");
+        cert(0, "issue DIR device pump");
+        cert(0, "issue DIR device valve");
+        X509Certificate unlisted = certificate("certs/valve.pem");
+        byte[] archived = Files.readAllBytes(crl);
+        cert(0, "revoke DIR pump");
+        cert(0, "revoke DIR pump");
+        Path saved = Files.copy(crl, root.resolve("saved"));
+        Files.write(crl, archived);
+        Files.delete(root.resolve("issued/.crl.pem"));
+        Files.move(root.resolve("issued/valve"), root.resolve("lost"));
+
+        assertThat(cert(2, "revoke DIR valve")).contains("--serial");
+        cert(0, "revoke DIR " + unlisted.getSerialNumber().toString(16) + " --serial");
+
+        // a listener drops a revocation only for a CRL with a higher number
+        assertThat(number(crl)).isGreaterThan(number(saved));
+        Files.write(crl, Files.readAllBytes(saved));
+        cert(0, "revoke DIR pump");
+        assertThat(List.of(certificate("certs/pump.pem"), unlisted)).allMatch(Pem.readCrl(crl)::isRevoked);
+    }
+
+    private static BigInteger number(Path crl) throws IOException {
+        byte[] extension = Pem.readCrl(crl).getExtensionValue("2.5.29.20");
+        return new BigInteger(1, extension, 4, extension.length - 4);
+    }
+
+    @Test
     void revocationNamesAListenerThatDoesNotReadTheCrl() throws Exception {
         init();
         Files.writeString(

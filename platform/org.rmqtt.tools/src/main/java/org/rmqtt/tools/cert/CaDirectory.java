@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.rmqtt.api.tls.SubjectNames;
@@ -136,17 +135,20 @@ final class CaDirectory {
         }
     }
 
-    /** Empty in a directory from an earlier release. A new list in place of a lost one would readmit the revoked devices. */
-    Optional<X509CRL> crl() throws IOException {
+    /**
+     * The published CRL, and the latest one that was written here. None in a directory from an earlier release. A new list in place of a
+     * lost one would readmit the revoked devices.
+     */
+    List<X509CRL> crls() throws IOException {
         Path file = root.resolve(CRL);
         if (Files.notExists(file) && Files.notExists(root.resolve(ISSUED))) {
-            return Optional.empty();
+            return List.of();
         } else if (Files.notExists(file)) {
             throw new IllegalArgumentException(file + " is missing; restore it from a node or a backup");
         }
         X509CRL list = readCrl(file);
         Path latest = root.resolve(LATEST_CRL);
-        return Optional.of(Files.exists(latest) ? LocalCa.later(list, readCrl(latest)) : list);
+        return Files.exists(latest) ? List.of(list, readCrl(latest)) : List.of(list);
     }
 
     private X509CRL readCrl(Path file) throws IOException {
@@ -161,9 +163,9 @@ final class CaDirectory {
 
     /** The CRL, which is created if there has never been one. */
     X509CRL requireCrl(LocalCa signer) throws IOException, GeneralSecurityException {
-        Optional<X509CRL> existing = crl();
-        if (existing.isPresent()) {
-            return existing.get();
+        List<X509CRL> existing = crls();
+        if (!existing.isEmpty()) {
+            return signer.merge(existing.get(0), existing.get(existing.size() - 1));
         }
         X509CRL empty = signer.emptyCrl();
         publish(empty);

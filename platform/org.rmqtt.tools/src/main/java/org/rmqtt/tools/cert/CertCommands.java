@@ -3,6 +3,7 @@ package org.rmqtt.tools.cert;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -189,6 +190,23 @@ public final class CertCommands implements Closeable {
         shared.warn(out);
     }
 
+    /** Revokes a certificate of which the directory may have no copy, such as one that was issued after its backup. */
+    public void revokeSerial(String hex) throws IOException, GeneralSecurityException {
+        String digits = hex.replace(":", "");
+        require(digits.matches("\\p{XDigit}{1,40}"), "--serial: expected a hexadecimal serial number");
+        BigInteger serial = new BigInteger(digits, 16);
+        Optional<Issued> known = directory.all().stream()
+                .filter(each -> each.certificate().getSerialNumber().equals(serial))
+                .findAny();
+        known.ifPresent(each -> require(
+                each.isDevice(), "that is the server certificate of " + each.name() + "; revoke it by its name"));
+        directory.publishRevocations(ca.revoke(directory.requireCrl(ca), List.of(serial)));
+        out.println("Revoked " + known.map(Issued::name).orElse("a certificate that is not listed here") + ", serial "
+                + serial.toString(16));
+        out.println("Updated " + directory.root().resolve(CaDirectory.CRL));
+        instructions.useCrl();
+    }
+
     /** Adds a listener for the CA's devices to the configuration of each node. */
     public void listen(String address) throws IOException, GeneralSecurityException {
         require(
@@ -214,7 +232,10 @@ public final class CertCommands implements Closeable {
 
     private List<Issued> requireKnown(String name) throws IOException {
         List<Issued> issued = named(name);
-        require(!issued.isEmpty(), "no certificate is named " + name + "; rmqttd cert list shows the names");
+        require(
+                !issued.isEmpty(),
+                "no certificate is named " + name
+                        + "; rmqttd cert list shows the names. Revoke an unlisted one with --serial");
         return issued;
     }
 

@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Optional;
 
 /** {@code rmqttd cert list}, which needs no key and changes nothing. */
 public final class CertList {
@@ -17,14 +16,13 @@ public final class CertList {
     /** Prints a row for each certificate. */
     public static void print(Path root, PrintStream out) throws IOException {
         CaDirectory directory = new CaDirectory(root);
-        Optional<X509CRL> crl = directory.crl();
+        List<X509CRL> crls = directory.crls();
         List<Issued> all = directory.all();
         int width = all.stream().mapToInt(each -> each.name().length()).reduce("NAME".length(), Math::max);
         String row = "%-" + width + "s  %-6s  %-7s  %-10s  %s%n";
         out.printf(row, "NAME", "KIND", "STATUS", "EXPIRES", "SERIAL");
         for (Issued each : all) {
-            boolean isRevoked =
-                    crl.filter(list -> list.isRevoked(each.certificate())).isPresent();
+            boolean isRevoked = crls.stream().anyMatch(list -> list.isRevoked(each.certificate()));
             String validity = each.expiry().isBefore(Instant.now()) ? "expired" : "valid";
             out.printf(
                     row,

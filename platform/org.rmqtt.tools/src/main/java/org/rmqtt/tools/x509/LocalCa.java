@@ -170,7 +170,10 @@ public final class LocalCa {
         return crl(BigInteger.ONE, Map.of());
     }
 
-    /** The successor of a CRL, with these serial numbers added. */
+    /**
+     * The successor of a CRL, with these serial numbers added. Its number follows the clock, so that it also supersedes the CRLs that a
+     * restored directory has forgotten.
+     */
     public X509CRL revoke(X509CRL previous, List<BigInteger> serials) throws GeneralSecurityException, IOException {
         Map<BigInteger, Instant> revoked = new TreeMap<>();
         serials.forEach(serial -> revoked.put(serial, Instant.now()));
@@ -178,12 +181,25 @@ public final class LocalCa {
                 Objects.<Set<? extends X509CRLEntry>>requireNonNullElse(previous.getRevokedCertificates(), Set.of())) {
             revoked.put(entry.getSerialNumber(), entry.getRevocationDate().toInstant());
         }
-        return crl(Extensions.crlNumberOf(previous).add(BigInteger.ONE), revoked);
+        return crl(
+                Extensions.crlNumberOf(previous)
+                        .add(BigInteger.ONE)
+                        .max(BigInteger.valueOf(System.currentTimeMillis())),
+                revoked);
     }
 
-    /** The CRL with the higher number; the first if they are equal. */
-    public static X509CRL later(X509CRL one, X509CRL other) throws IOException {
-        return Extensions.crlNumberOf(other).compareTo(Extensions.crlNumberOf(one)) > 0 ? other : one;
+    /** The CRL with the higher number, or its successor if the other one has further revocations. */
+    public X509CRL merge(X509CRL one, X509CRL other) throws GeneralSecurityException, IOException {
+        if (Extensions.crlNumberOf(other).compareTo(Extensions.crlNumberOf(one)) > 0) {
+            return merge(other, one);
+        }
+        List<BigInteger> missing =
+                Objects.<Set<? extends X509CRLEntry>>requireNonNullElse(other.getRevokedCertificates(), Set.of())
+                        .stream()
+                        .map(X509CRLEntry::getSerialNumber)
+                        .filter(serial -> one.getRevokedCertificate(serial) == null)
+                        .toList();
+        return missing.isEmpty() ? one : revoke(one, missing);
     }
 
     /** It is valid as long as the CA, since nothing would reissue it periodically. */

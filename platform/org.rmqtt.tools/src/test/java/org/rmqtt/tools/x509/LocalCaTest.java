@@ -64,17 +64,18 @@ class LocalCaTest {
     }
 
     @Test
-    void aCrlOfMoreThan64KbKeepsTheEarlierEntriesAndGetsTheNextNumber() throws Exception {
+    void aCrlOfMoreThan64KbKeepsTheEarlierEntriesAndGetsAHigherNumber() throws Exception {
         List<BigInteger> serials =
                 IntStream.rangeClosed(1, 4000).mapToObj(BigInteger::valueOf).toList();
 
-        X509CRL list = ca.revoke(ca.revoke(ca.emptyCrl(), serials.subList(1, 4000)), serials.subList(0, 1));
+        X509CRL previous = ca.revoke(ca.emptyCrl(), serials.subList(1, 4000));
+        X509CRL list = ca.revoke(previous, serials.subList(0, 1));
 
         list.verify(ca.certificate().getPublicKey());
         assertThat(list.getRevokedCertificates().stream()
                         .map(X509CRLEntry::getSerialNumber)
                         .sorted())
                 .isEqualTo(serials);
-        assertThat(Extensions.crlNumberOf(list)).isEqualTo(3);
+        assertThat(Extensions.crlNumberOf(list)).isGreaterThan(Extensions.crlNumberOf(previous));
     }
 }
