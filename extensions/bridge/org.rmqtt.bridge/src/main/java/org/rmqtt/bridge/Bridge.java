@@ -257,7 +257,8 @@ final class Bridge implements BridgeControl {
         long now = System.nanoTime();
         outlet.acknowledgeSettled();
         boolean hasAnswer = outlet.takeAnswer();
-        if (outlet.takeRejection() || hasAnswer || outlet.isIdle()) {
+        boolean hasHeartbeat = link.takeHeartbeat();
+        if (outlet.takeRejection() || hasAnswer || hasHeartbeat || outlet.isIdle()) {
             answeredNanos = now;
         }
         if (hasAnswer || now - openedNanos > STEADY_NANOS) {

@@ -39,6 +39,11 @@ public interface Link {
         return "";
     }
 
+    /** Whether the server has said since the last call that it holds messages back on purpose, and so is healthy without answering them. */
+    default boolean takeHeartbeat() {
+        return false;
+    }
+
     /** Whether its library sends again without duplicates, so that it is not closed if answers fail to come. */
     default boolean repeatsItself() {
         return false;

@@ -78,8 +78,9 @@ final class Meters {
             add(Count.DROPPED, more);
             if (maySay()) {
                 LOG.warn(
-                        "Bridge {} dropped messages: its queue is full or was purged, or they exceeded queue.max_age",
-                        name);
+                        "Bridge {} has dropped {} messages since this node has had its queue: the queue was full or purged, or they exceeded queue.max_age",
+                        name,
+                        all);
             }
         }
     }

@@ -5,6 +5,8 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.rmqtt.api.http.HostAlias;
@@ -28,6 +30,11 @@ public final class Words {
             }
             if (message.contains("unable to find valid certification path")) {
                 return "TLS handshake failed: the server's certificate is not signed by a trusted CA";
+            }
+            if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
+                return line("TLS handshake failed: the server's certificate "
+                        + (cause instanceof CertificateExpiredException ? "has expired" : "is not valid yet") + " ("
+                        + message + "), or this machine's clock is wrong");
             }
             if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
                 return "timed out waiting for the server";

@@ -4,6 +4,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttQoS;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.api.link.LinkIds;
@@ -33,6 +36,7 @@ final class DataSession implements SessionHandler {
     private final String clientId;
     private final RetainedCopies copies;
     private final DialerStage stages;
+    private final AtomicBoolean hasHeartbeat = new AtomicBoolean();
     private volatile Set<String> listed = Set.of();
     private volatile @Nullable InterestBarrier barrier;
     private volatile boolean hasStamps;
@@ -123,10 +127,24 @@ final class DataSession implements SessionHandler {
         } else if (current != null && packet instanceof MqttUnsubAckMessage ack) {
             current.unsubscribed(ack.variableHeader().messageId());
         } else {
+            if (isHeartbeat(packet)) {
+                hasHeartbeat.set(true);
+            }
             return false;
         }
         site.wake();
         return true;
+    }
+
+    /** While the server waits for its subscribers, it acknowledges a packet identifier that no message uses. */
+    private static boolean isHeartbeat(MqttMessage packet) {
+        return packet.fixedHeader().messageType() == MqttMessageType.PUBACK
+                && packet.variableHeader() instanceof MqttMessageIdVariableHeader header
+                && header.messageId() == FIRST_PACKET_ID;
+    }
+
+    boolean takeHeartbeat() {
+        return hasHeartbeat.getAndSet(false);
     }
 
     @Override

@@ -129,6 +129,11 @@ final class Dialer implements Link {
     }
 
     @Override
+    public boolean takeHeartbeat() {
+        return session.takeHeartbeat();
+    }
+
+    @Override
     public boolean detectsTimeouts() {
         return data.detectsTimeouts();
     }

@@ -73,6 +73,7 @@ class LinkBacklogIT {
             }
             receiver.start();
             await(receiver.api, NAME, "awaiting_subscribers", 1);
+            await(sender.api, NAME, "state", "connected");
             try (Peer reader = connect(receiver, "reader")) {
                 reader.subscribe(topic, 1);
                 for (int i = 0; i < MESSAGES; i++) {
