@@ -272,7 +272,7 @@ final class Bridge implements BridgeControl {
                 throw new IOException(trouble);
             }
         }
-        trouble = trouble.isEmpty() ? rejecting : trouble;
+        trouble = trouble.isEmpty() && site.options().isDownWhileRejected() ? rejecting : trouble;
         if (!trouble.isEmpty()) {
             become(State.DOWN, trouble);
         } else if (state != State.DOWN || answeredNanos == now) {
@@ -426,9 +426,11 @@ final class Bridge implements BridgeControl {
 
     @Override
     public String warning() {
-        return warning.isEmpty() && deadLetters != null && deadLetters.store().count() > 0
-                ? "has dead letters; retry or purge them"
-                : warning;
+        boolean isRejected = state == State.CONNECTED && !site.options().isDownWhileRejected();
+        return Words.all(
+                warning,
+                isRejected && !rejecting.isEmpty() ? "retries a message: " + rejecting : "",
+                deadLetters != null && deadLetters.store().count() > 0 ? "has dead letters; retry or purge them" : "");
     }
 
     @Override
@@ -477,7 +479,7 @@ final class Bridge implements BridgeControl {
             tried = plugin.link(beside);
             tried.open();
             tried.test();
-            if (state == State.DOWN && !rejecting.isEmpty()) {
+            if (state != State.STANDBY && state != State.PAUSED && !rejecting.isEmpty()) {
                 throw new IOException(rejecting);
             }
             result.complete(null);

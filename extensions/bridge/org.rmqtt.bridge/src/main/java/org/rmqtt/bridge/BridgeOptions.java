@@ -7,10 +7,15 @@ package org.rmqtt.bridge;
  * @param hasDynamicFilters whether the connection selects the messages of both directions, and those of the queue with {@link Site#setFilters}
  * @param synchronizesRetained whether a bridge resolves conflicts between the retained messages of its two-way topics
  * @param downgradesQos whether a bridge falls back to QoS 1 if the server does not seem to support QoS 2
+ * @param isDownWhileRejected whether a bridge counts as down while the server accepts none of its messages; otherwise that is a warning
  */
 public record BridgeOptions(
-        boolean marksLoops, boolean hasDynamicFilters, boolean synchronizesRetained, boolean downgradesQos) {
+        boolean marksLoops,
+        boolean hasDynamicFilters,
+        boolean synchronizesRetained,
+        boolean downgradesQos,
+        boolean isDownWhileRejected) {
 
     /** Those of an ordinary bridge. */
-    public static final BridgeOptions DEFAULT = new BridgeOptions(true, false, true, true);
+    public static final BridgeOptions DEFAULT = new BridgeOptions(true, false, true, true, true);
 }

@@ -9,6 +9,8 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rmqtt.api.http.HostAlias;
 
 /** Failures in words for operators. */
@@ -49,6 +51,11 @@ public final class Words {
                 words.isEmpty()
                         ? failure.getClass().getSimpleName()
                         : HostAlias.reveal(words).replaceAll("(?<=://)\\S*@", ""));
+    }
+
+    /** The warnings of one bridge, so that none hides another. Empty ones are left out. */
+    public static String all(String... warnings) {
+        return Stream.of(warnings).filter(each -> !each.isEmpty()).collect(Collectors.joining(". It also "));
     }
 
     /** Addresses with commas between them, without their credentials. */

@@ -16,6 +16,7 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.link.LinkQueues;
+import org.rmqtt.bridge.Words;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +32,7 @@ final class AcceptedLink implements BridgeControl {
 
     private final LinkContext context;
     private final LinkTraffic traffic;
+    private final RefusedFilters refused;
     private final Deque<Announcer> announcers = new ArrayDeque<>();
     private volatile Table grant;
 
@@ -42,7 +44,8 @@ final class AcceptedLink implements BridgeControl {
     private Feed.Queue queue = Feed.Queue.NONE;
     private long dropped;
 
-    AcceptedLink(LinkContext context, Table grant, LinkTraffic traffic) {
+    AcceptedLink(LinkContext context, Table grant, LinkTraffic traffic, RefusedFilters refused) {
+        this.refused = refused;
         this.context = context;
         this.traffic = traffic;
         this.grant = grant;
@@ -148,7 +151,8 @@ final class AcceptedLink implements BridgeControl {
 
     @Override
     public String warning() {
-        return context.names().warning(grant.text("name"));
+        String name = grant.text("name");
+        return Words.all(context.names().warning(name), refused.warning(name));
     }
 
     @Override

@@ -10,6 +10,7 @@ import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.mqtt.SessionHandler;
 
 /** The dialing side of a link: a control connection and a data connection, which open and fail together. */
@@ -125,7 +126,7 @@ final class Dialer implements Link {
 
     @Override
     public String warning() {
-        return session.warning().isEmpty() ? loops.warning() : session.warning();
+        return Words.all(session.warning(), loops.warning());
     }
 
     @Override

@@ -8,10 +8,12 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceRegistration;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
@@ -33,6 +35,11 @@ final class Grants {
     private final Map<String, Running> running = new HashMap<>();
     private final Map<String, LinkTraffic> traffic = new ConcurrentHashMap<>();
     private volatile Map<String, Table> byName = Map.of();
+    private final RefusedFilters refused = new RefusedFilters(name -> byName.containsKey(name), System::nanoTime);
+
+    /** Its own registration, so that a flood of denials delays no other event. */
+    private final ServiceRegistration<BrokerListener> denials;
+
     private String obstacle = "";
 
     Grants(LinkContext context, AccessControl access, BundleContext bundle) {
@@ -40,6 +47,10 @@ final class Grants {
         this.context = context;
         this.bundle = bundle;
         this.gate = new GrantGate(this::stagesOf);
+        this.denials = bundle.registerService(
+                BrokerListener.class,
+                refused,
+                FrameworkUtil.asDictionary(Map.of(BrokerListener.TYPES, "AccessDenied")));
     }
 
     /** Any thread. */
@@ -68,7 +79,7 @@ final class Grants {
     }
 
     private Running start(Table grant) {
-        AcceptedLink link = new AcceptedLink(context, grant, trafficOf(grant));
+        AcceptedLink link = new AcceptedLink(context, grant, trafficOf(grant), refused);
         return new Running(link, bundle.registerService(BridgeControl.class, link, null));
     }
 
@@ -124,5 +135,6 @@ final class Grants {
 
     void close() {
         apply(Map.of(), "rmqtt-link has been stopped there");
+        denials.unregister();
     }
 }

@@ -174,7 +174,8 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
                 /* marksLoops= */ false,
                 /* hasDynamicFilters= */ true,
                 /* synchronizesRetained= */ false,
-                /* downgradesQos= */ false);
+                /* downgradesQos= */ false,
+                /* isDownWhileRejected= */ false);
     }
 
     @Override

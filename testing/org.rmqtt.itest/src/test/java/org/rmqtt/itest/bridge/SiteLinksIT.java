@@ -60,7 +60,7 @@ class SiteLinksIT {
                 .key("listener.tcp.acme.allow_anonymous", "true")
                 .plugin(
                         "rmqtt-acl",
-                        "rules = [['deny', {user = 'ac'}, 'publish', ['t/jobs/denied']], ['allow', 'all']]")
+                        "rules = [['deny', {user = 'ac'}, 'publish', ['t/jobs/denied']], ['deny', {user = 'ac'}, 'subscribe', ['t/closed']], ['allow', 'all']]")
                 .plugin("rmqtt-queue", "[[queues]]\nname = 'jobs'\ntopic_filter = 't/jobs/+'")
                 .plugin(
                         "rmqtt-tenants",
@@ -318,6 +318,9 @@ class SiteLinksIT {
         try (Peer publisher = connect(a, "publisher");
                 Peer worker = connect(c, "worker")) {
             publisher.publish("t/jobs/denied", 1, "denied");
+            Bridged.await(a.api, "/alarms", answer -> answer.text().contains("ac retries a message"));
+            assertThat(await(a.api, "ac", row -> true).get("state").getAsString())
+                    .isEqualTo("connected");
             publisher.publish("t/jobs/allowed", 1, "allowed");
             // a disconnect would leave the link without the reason
             assertThat(Bridged.await(a.api, "/bridges/rmqtt-link/ac/dead-letters", answer -> answer.text()
@@ -327,6 +330,16 @@ class SiteLinksIT {
 
             worker.subscribe("$share/$queue:jobs/#", 1);
             assertThat(worker.take().text()).isEqualTo("allowed");
+        }
+    }
+
+    @Test
+    void aRefusedSubscriptionRaisesAnAlarmOnBothSides() throws Exception {
+        try (Peer reader = connect(a, "reader")) {
+            reader.subscribe("t/closed", 1);
+            for (Bridged side : List.of(a, c)) {
+                Bridged.await(side.api, "/alarms", answer -> answer.text().contains("ac cannot subscribe to t/closed"));
+            }
         }
     }
 
