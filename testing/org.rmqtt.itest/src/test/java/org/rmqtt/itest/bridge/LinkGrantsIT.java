@@ -51,6 +51,7 @@ class LinkGrantsIT {
     private static String grants(String raw) throws Exception {
         return grant("seven", "7", "prefix = 'plants/7/'; in = ['sensors/#']; out = ['commands/#']; linger = '0'")
                 + grant("all", "a", "out = ['#']")
+                + grant("idle", "i", "out = ['idle/#']")
                 + SiteLinks.grant("named", "'named/#'", "")
                 + raw;
     }
@@ -232,7 +233,7 @@ class LinkGrantsIT {
     @Test
     @Order(6)
     void onlyAManualBanOrAStoppedPluginKeepsALinkOut() throws Exception {
-        Peer.Setup bySecret = Peer.of(5, "$link/seven/1").credentials("", "7");
+        Peer.Setup bySecret = Peer.of(5, "$link/idle/1").credentials("", "i");
         Peer.Setup byUser = Peer.of(5, "$link/named").credentials("named", "any");
         try (Peer control = bySecret.connect(strictPort)) {
             for (int i = 0; i < 20; i++) {
