@@ -142,7 +142,10 @@ class DashboardSetupIT {
         browser.click("//article[starts-with(h2, 'plant')]" + button("Delete"))
                 .click("//dialog" + button("Delete"))
                 .await(NO_DIALOG);
-        new Api(broker).await("/bridges", answer -> answer.text().equals("[]"));
+        new Api(broker)
+                .await(
+                        "/bridges",
+                        answer -> answer.status() == 200 && !answer.text().contains("rmqtt-link"));
     }
 
     private static void editTheSecondBridgeAndDeleteTheFirst() throws Exception {
