@@ -117,7 +117,7 @@ final class NodeRetainedState implements RetainedState {
                     task.run();
                     return true;
                 },
-                broker.systemLoop()::execute));
+                broker.systemLoop()));
     }
 
     private <T> T await(CompletableFuture<T> result) {
@@ -162,13 +162,13 @@ final class NodeRetainedState implements RetainedState {
         public View view() {
             Session session = session();
             // by way of the loop that routes the added messages
-            return await(CompletableFuture.supplyAsync(session::clientId, broker.systemLoop()::execute)
+            return await(CompletableFuture.supplyAsync(session::clientId, broker.systemLoop())
                     .thenCompose(runtime::drops)
                     .thenApplyAsync(
                             drops -> viewOf(
                                     session.outbound(),
                                     drops.map(DropView::total).orElse(0L)),
-                            session.loop()::execute));
+                            session.loop()));
         }
 
         private static View viewOf(Outbound outbound, long dropped) {
