@@ -2,6 +2,7 @@ package org.rmqtt.api.link;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.jetbrains.annotations.Nullable;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -27,7 +28,7 @@ public interface LinkGate {
      * @param password null if the client has sent none
      * @return {@link AuthDecision#UNKNOWN} if the authenticators decide
      */
-    default AuthDecision checkSecret(ClientInfo client, byte[] password) {
+    default AuthDecision checkSecret(ClientInfo client, byte @Nullable [] password) {
         return AuthDecision.UNKNOWN;
     }
 

@@ -78,7 +78,7 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
             AtomicBoolean isLocked = new AtomicBoolean(true);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 if (isLocked.get()) {
-                    delete(staging.get(), err);
+                    delete(Objects.requireNonNull(staging.get()), err);
                 }
             }));
             try {
@@ -87,12 +87,13 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
                     staging.set(takeSnapshots(dataDir, err));
                 }
                 Inventory inventory = isRunning
-                        ? Inventory.ofRunningNode(layout, staging.get(), Inventory.ExternalFiles.INCLUDE, locks)
+                        ? Inventory.ofRunningNode(
+                                layout, Objects.requireNonNull(staging.get()), Inventory.ExternalFiles.INCLUDE, locks)
                         : Inventory.ofStoppedNode(layout, locks);
                 String result = isStream ? stream(inventory, err) : write(inventory, err);
                 report(inventory, result, isStream ? err : out);
             } finally {
-                delete(staging.get(), err);
+                delete(Objects.requireNonNull(staging.get()), err);
                 isLocked.set(false);
             }
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -205,7 +206,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     }
 
     @Override
-    public AuthDecision checkSecret(ClientInfo client, byte[] password) {
+    public AuthDecision checkSecret(ClientInfo client, byte @Nullable [] password) {
         return parts.grants.gate().checkSecret(client, password);
     }
 

@@ -106,8 +106,8 @@ final class LinkEditor {
                     return entry.changes(keys);
                 },
                 warnings);
-        List<String> in = filters(grant.get("in"));
-        List<String> out = filters(grant.get("out"));
+        List<String> in = filters(grant.getOrDefault("in", List.of()));
+        List<String> out = filters(grant.getOrDefault("out", List.of()));
         summary.add("Granted the link " + request.name() + " in " + place);
         summary.add("  server:        " + hub.server());
         summary.add("  from the site: " + mounted(in, grant));
