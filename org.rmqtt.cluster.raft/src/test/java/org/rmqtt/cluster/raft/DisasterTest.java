@@ -108,6 +108,32 @@ class DisasterTest {
     }
 
     @Test
+    void nodesThatStartTogetherWaitForARestoreThatWasRequestedBefore() throws IOException {
+        Path copy;
+        try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
+            cluster.get(1).commit("a");
+            cluster.crash(1);
+            copy = cluster.disk(1).resolve("raft");
+        }
+        try (Cluster empty = new Cluster(folder.resolve("empty"), 3)) {
+            Path late = folder.resolve("late");
+            Path request = Files.createDirectories(empty.disk(1)).resolve("cluster.request");
+            Files.write(request, List.of("at-start", "restore", late.toString()));
+            empty.startAll();
+            until(
+                    "the restore has failed",
+                    () -> empty.get(1).node.status().reason().contains("failed to restore")
+                            || empty.get(1).offers.contains("network"));
+            assertThat(empty.get(1).offers).isEmpty();
+
+            Files.move(copy, late);
+            empty.awaitLogs().awaitEqual(1);
+            assertThat(empty.get(3).state.texts()).containsExactly("a");
+            assertThat(request).doesNotExist();
+        }
+    }
+
+    @Test
     void theStorageOfAStoppedNodeIsRestoredIntoAnEmptyCluster() throws IOException {
         Path copy;
         try (Cluster cluster = new Cluster(folder, 2).startAll().awaitLogs()) {

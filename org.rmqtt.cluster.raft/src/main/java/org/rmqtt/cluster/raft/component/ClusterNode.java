@@ -215,6 +215,7 @@ public final class ClusterNode implements AutoCloseable {
         if (state instanceof Unloaded) {
             load();
         }
+        requests.restoreAtStart();
         if (duplicate.isFinal()) {
             withdraw();
         }

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.cluster.raft.disk.Disk;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.server.GroupFolder;
 import org.rmqtt.cluster.raft.server.RaftNode;
@@ -117,15 +118,55 @@ final class OperatorRequests {
         }
         Optional.ofNullable(download.peek()).ifPresent(this::stepDownload);
         try {
-            if (open == null && Files.exists(file)) {
+            if (open == null && Files.exists(file) && startRestore().isEmpty()) {
                 open = take();
             }
             if (open != null) {
                 carryOut().ifPresent(text -> finish("done", text));
             }
         } catch (IOException | RuntimeException e) {
-            finish("failed", e instanceof IllegalStateException ? e.getMessage() : e.toString());
+            finish("failed", describe(e));
         }
+    }
+
+    /** The restore that was requested while the node was stopped, as long as the node has no cluster. */
+    private Optional<Request> startRestore() throws IOException {
+        Identity identity = view.get().identity();
+        if ((identity != null && identity.cluster() != null) || Files.notExists(file)) {
+            return Optional.empty();
+        }
+        List<String> lines = Files.readAllLines(file);
+        return lines.size() == 3 && lines.subList(0, 2).equals(List.of(AT_START, "restore"))
+                ? Optional.of(new Request(lines.get(0), lines.get(1), lines.get(2)))
+                : Optional.empty();
+    }
+
+    /**
+     * Performs a restore that was requested while the node was stopped. Call it before the node answers other nodes, which would
+     * otherwise form an empty cluster with it. The request stays until it has succeeded.
+     */
+    void restoreAtStart() throws IOException {
+        Request request = startRestore().orElse(null);
+        if (request == null) {
+            return;
+        }
+        String result;
+        try {
+            result = restore(Path.of(request.argument())).orElseThrow();
+        } catch (IOException | RuntimeException e) {
+            throw new IOException(
+                    "failed to restore " + request.argument() + ": " + describe(e)
+                            + ". The node retries; to start without the backup, delete " + file,
+                    e);
+        }
+        Files.delete(file);
+        Disk.REAL.force(file.toAbsolutePath().getParent());
+        open = request;
+        finish("done", result);
+    }
+
+    private static String describe(Exception failure) {
+        return failure instanceof IllegalStateException ? failure.getMessage() : failure.toString();
     }
 
     private Request take() throws IOException {
