@@ -220,7 +220,8 @@ class HttpApiClusterIT {
                     .until(() -> Files.exists(nodes.node(3).directory().resolve("data/http-api-history-node-2")));
             nodes.signal(2, "STOP");
             everyQuestionIsAnswered(api);
-            assertThat(api.get("/brokers/2").text()).contains("recent requests timed out");
+            // a request in flight fails otherwise when the node replaces its silent channel
+            api.await("/brokers/2", answer -> answer.text().contains("recent requests timed out"));
             JsonObject replica =
                     api.get("/stats/history").object().getAsJsonObject("nodes").getAsJsonObject("2");
             assertThat(replica.getAsJsonArray("data")).isNotEmpty();
