@@ -38,14 +38,14 @@ final class LoginStep {
         requireOnAll(stage, staying, "401");
     }
 
-    private static void requireOnAll(Stage stage, Visitor visitor, String identity) throws Exception {
+    static void requireOnAll(Stage stage, Visitor visitor, String identity) throws Exception {
         for (Node node : stage.site().nodes) {
             Model.eventually(node.name + " answers " + identity, () -> assertThat(visitor.identity(url(node)))
                     .isEqualTo(identity));
         }
     }
 
-    private static String url(Node node) {
+    static String url(Node node) {
         return "https://" + node.address() + ":6060";
     }
 }

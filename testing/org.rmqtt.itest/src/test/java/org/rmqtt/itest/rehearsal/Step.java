@@ -27,6 +27,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("toggle-user", 5, any -> true, false, SettingSteps::toggleUser),
             new Step("generate-secrets", 2, any -> true, false, SettingSteps::generateSecrets),
             new Step("sign-in", 1, any -> true, true, LoginStep::run),
+            new Step("revoke-without-quorum", 1, Deployment::isCluster, true, RevocationStep::run),
             new Step("toggle-plugin", 3, any -> true, false, SettingSteps::togglePlugin),
             new Step("toggle-bridge", 4, any -> true, false, SettingSteps::toggleBridge),
             new Step("browse", 0, any -> true, false, DashboardSteps::browse),
