@@ -50,6 +50,15 @@ public interface ClusterConfig {
                 .thenApply(version -> new Revoked(version, "", Map.of()));
     }
 
+    /**
+     * As {@link #revoke}, for a change that only takes access away from a named table of a plug-in, such as the removal of a link's grant.
+     *
+     * @param properties as for {@link #configure}, with the index that the table has on this node
+     */
+    default CompletionStage<Revoked> revokeTable(String author, String plugin, String name, Map<String, ?> properties) {
+        return configure(author, plugin, properties).thenApply(version -> new Revoked(version, "", Map.of()));
+    }
+
     /** Changes keys of a scope; a null value removes its key. */
     CompletionStage<Long> change(String author, String scope, Map<String, String> values);
 

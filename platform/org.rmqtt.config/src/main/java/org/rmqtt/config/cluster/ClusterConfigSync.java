@@ -384,6 +384,12 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
         return on(revoker, () -> revocations.revoke(author, scope + "/" + key, network()));
     }
 
+    @Override
+    public CompletionStage<Revoked> revokeTable(String author, String plugin, String name, Map<String, ?> properties) {
+        String path = SETTINGS + "/" + plugin + "/" + name;
+        return on(revoker, () -> revocations.revokeTable(author, path, settings(plugin, properties), network()));
+    }
+
     private synchronized PeerNetwork network() {
         return network;
     }
@@ -406,9 +412,13 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
 
     @Override
     public CompletionStage<Long> configure(String author, String plugin, Map<String, ?> properties) {
+        return change(author, SETTINGS, settings(plugin, properties));
+    }
+
+    private static Map<String, String> settings(String plugin, Map<String, ?> properties) {
         Map<String, String> values = new HashMap<>();
         properties.forEach((key, value) -> values.put(plugin + "/" + key, value == null ? null : Canonical.of(value)));
-        return change(author, SETTINGS, values);
+        return values;
     }
 
     @Override
@@ -417,11 +427,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
             if (isJoining()) {
                 throw new IllegalStateException(PendingRevocations.NOT_JOINED);
             }
-            Map<String, String> paths = new HashMap<>();
-            changes.get()
-                    .forEach((key, value) ->
-                            paths.put(SETTINGS + "/" + plugin + "/" + key, value == null ? null : Canonical.of(value)));
-            return revisions.commit(author, paths);
+            return revisions.commit(author, paths(SETTINGS, settings(plugin, changes.get())));
         });
     }
 

@@ -1,6 +1,7 @@
 package org.rmqtt.config.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.rmqtt.api.config.ClusterConfig.SETTINGS;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig.Revoked;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.SettingsLog;
+import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
@@ -38,7 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The revocations that are in effect on this node, and not yet in the log. Each node that has one tries to commit it, so it outlives the
- * node on which it was requested. Confined to one thread, except for {@link #conditions}, {@link #revoke} and {@link #answer}.
+ * node on which it was requested. Confined to one thread, except for {@link #conditions}, {@link #revoke}, {@link #revokeTable} and {@link #answer}.
  */
 final class PendingRevocations {
     static final String SUBJECT = "rmqtt-config.revoke";
@@ -95,12 +97,26 @@ final class PendingRevocations {
     CompletionStage<Revoked> revoke(String author, String path, @Nullable PeerNetwork network) {
         Optional<ConfigScope> scope = scopeOf(path);
         scope.ifPresent(running -> running.check(removal(path)));
-        Revocation revocation = new Revocation(
-                path,
-                ThreadLocalRandom.current().nextLong(),
-                log.isAvailable() ? log.version() : Revocation.UNKNOWN_VERSION,
-                author,
-                scope.map(running -> running.values().get(keyOf(path))).orElse(""));
+        String before = scope.map(running -> running.values().get(keyOf(path))).orElse("");
+        return revoke(author, path, before, List.of(), network);
+    }
+
+    /** The same for a named table. The keys of {@code values} begin with the plug-in, and have this node's index. */
+    CompletionStage<Revoked> revokeTable(
+            String author, String path, Map<String, String> values, @Nullable PeerNetwork network) {
+        Map<String, String> local = scopeOf(path).orElseThrow().values();
+        List<Change> changes = new ArrayList<>();
+        new TreeMap<>(values)
+                .forEach((key, value) -> changes.add(new Change(SETTINGS + "/" + key, local.get(key), value)));
+        TableNames tables = new TableNames(log.isAvailable() ? log.entries() : Map.of(), local);
+        return revoke(author, path, "", tables.withCompanions(changes), network);
+    }
+
+    private CompletionStage<Revoked> revoke(
+            String author, String path, String before, List<Change> table, @Nullable PeerNetwork network) {
+        long seen = log.isAvailable() ? log.version() : Revocation.UNKNOWN_VERSION;
+        Revocation revocation =
+                new Revocation(path, ThreadLocalRandom.current().nextLong(), seen, author, before, table);
         Map<Long, CompletableFuture<String>> answers = network == null ? Map.of() : broadcast(revocation, network);
         CompletableFuture<String> local = acceptLater(revocation);
         CompletableFuture<Long> appended = append(revocation);
@@ -166,7 +182,10 @@ final class PendingRevocations {
         String path = revocation.path();
         try {
             Optional<ConfigScope> scope = scopeOf(path);
-            if (scope.isPresent() && scope.get().values().containsKey(keyOf(path))) {
+            if (scope.isPresent() && !revocation.table().isEmpty()) {
+                scope.get()
+                        .apply(TableNames.onNode(revocation.table(), scope.get().values()));
+            } else if (scope.isPresent() && scope.get().values().containsKey(keyOf(path))) {
                 scope.get().apply(removal(path));
             }
             return "";
@@ -188,7 +207,10 @@ final class PendingRevocations {
         if (hasProgressed && !pending.isEmpty()) {
             Map<String, Entry> entries = log.entries();
             forget(pending.values().stream()
-                    .filter(each -> isReplicated(each) || isRemovedSince(entries.get(each.path()), each.version()))
+                    .filter(each -> isReplicated(each)
+                            || (each.table().isEmpty()
+                                    ? isRemovedSince(entries.get(each.path()), each.version())
+                                    : isInHistory(each)))
                     .toList());
             commitNext();
         }
@@ -210,7 +232,7 @@ final class PendingRevocations {
         return log.isAvailable()
                 && log.history().stream()
                         .anyMatch(revision -> revision.version() > revocation.version()
-                                && revision.changes().contains(revocation.change()));
+                                && revision.changes().containsAll(revocation.changes()));
     }
 
     /** The entries that this node may apply: those of revoked keys would give access back. */
@@ -267,7 +289,7 @@ final class PendingRevocations {
 
     private CompletableFuture<Long> append(Revocation revocation) {
         return log.isAvailable()
-                ? log.append(revocation.id(), revocation.author(), List.of(revocation.change()))
+                ? log.append(revocation.id(), revocation.author(), revocation.changes())
                         .toCompletableFuture()
                 : CompletableFuture.failedFuture(new IllegalStateException(NOT_JOINED));
     }

@@ -93,6 +93,17 @@ final class TableNames {
         return all;
     }
 
+    /** The values that the result of {@link #withCompanions} sets among a node's plug-in settings; none if it lacks the table. */
+    static Map<String, String> onNode(List<Change> changes, Map<String, String> local) {
+        Map<String, Entry> log = new HashMap<>();
+        changes.forEach(change -> log.put(change.key(), new Entry(change.after(), 0, 0)));
+        TableNames tables = new TableNames(log, local);
+        Map<String, String> values = new HashMap<>();
+        tables.latest(tables.locate(any -> true))
+                .forEach((key, entry) -> values.put(key.substring(SCOPE.length()), entry.value()));
+        return values;
+    }
+
     private List<String> namesAfter(TablePath path, Change rename) {
         if (rename.before() == null) {
             return rename.after() == null || isOccupied(SCOPE + path.at(path.index()))

@@ -2,6 +2,7 @@ package org.rmqtt.config.link;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -61,7 +62,33 @@ record RunningNode(NodeProperties node, ClusterSettings cluster, @Nullable Strin
             }
             return place;
         }
-        long version = await(cluster.update(author, plugin, () -> edit.apply(values(plugin))));
+        return applied(await(cluster.update(author, plugin, () -> edit.apply(values(plugin)))), warnings);
+    }
+
+    @Override
+    public String remove(String plugin, String name, UnaryOperator<Map<String, Object>> edit, List<String> warnings)
+            throws IOException {
+        if (!cluster.requiresLog(ClusterConfig.SETTINGS, plugin + "/")) {
+            return change(plugin, edit, warnings);
+        }
+        Map<String, Object> changes = new HashMap<>(edit.apply(values(plugin)));
+        changes.keySet().removeIf(key -> !cluster.requiresLog(ClusterConfig.SETTINGS, plugin + "/" + key));
+        ClusterConfig.Revoked outcome = await(cluster.revokeTable(author, plugin, name, changes));
+        if (outcome.version() > 0) {
+            return applied(outcome.version(), warnings);
+        }
+        if (!outcome.localFailure().isEmpty()) {
+            warnings.add("this node: " + outcome.localFailure());
+        }
+        outcome.peerFailures().forEach((peer, failure) -> {
+            if (!failure.isEmpty()) {
+                warnings.add("node " + peer + ": " + failure);
+            }
+        });
+        return "the reachable nodes, which commit that when the cluster has a quorum";
+    }
+
+    private String applied(long version, List<String> warnings) {
         try {
             await(cluster.whenApplied(version));
         } catch (IOException e) {

@@ -66,7 +66,7 @@ class ClusterConfigFormatTest {
             file = "cluster-configuration/revocations.txt",
             writers = {PendingRevocations.class, Revocation.class, RollbackRisks.class})
     void revocations(Sample sample, @TempDir Path data) throws IOException {
-        Revocation revocation = new Revocation("users/a \"b\"", -7, 3, "author", "hash");
+        Revocation revocation = new Revocation("users/a \"b\"", -7, 3, "author", "hash", List.of());
         RevocationNode node = new RevocationNode(data, new RevocationNode.Cluster());
         byte[] request = revocation.encode().getBytes(UTF_8);
         sample.add("request " + PendingRevocations.SUBJECT, request);
@@ -75,6 +75,13 @@ class ClusterConfigFormatTest {
                 node.revocations.answer(request).join());
         sample.addProperties(data, "config/pending-revocations");
         assertThat(Revocation.decode(revocation.encode())).isEqualTo(revocation);
+
+        List<SettingsLog.Change> changes = List.of(
+                new SettingsLog.Change("settings/p/grants.1.enable", null, "false"),
+                new SettingsLog.Change("settings/p/grants.1.in", "[\"a\"]", null));
+        Revocation table = new Revocation("settings/p/plant", 8, 4, "author", "", changes);
+        sample.add("request for a table", table.encode().getBytes(UTF_8));
+        assertThat(Revocation.decode(table.encode())).isEqualTo(table);
     }
 
     @FormatSample(

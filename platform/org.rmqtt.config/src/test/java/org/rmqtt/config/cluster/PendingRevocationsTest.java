@@ -104,7 +104,7 @@ class PendingRevocationsTest {
         settle(nodes);
 
         second.revocations
-                .answer(new Revocation("users/pump", 7, 1, "ada", "old")
+                .answer(new Revocation("users/pump", 7, 1, "ada", "old", List.of())
                         .encode()
                         .getBytes(UTF_8))
                 .join();

@@ -169,8 +169,9 @@ final class LinkEditor {
 
     /** Removes a link or a grant. */
     void remove(String name) throws IOException {
-        String place = store.change(
+        String place = store.remove(
                 LinkIds.PLUGIN,
+                name,
                 values -> {
                     Map<String, Object> changes = new LinkedHashMap<>();
                     Stream.of(LINKS, GRANTS)

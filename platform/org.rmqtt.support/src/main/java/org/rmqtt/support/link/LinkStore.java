@@ -29,6 +29,12 @@ public interface LinkStore {
      */
     String change(String plugin, UnaryOperator<Map<String, Object>> edit, List<String> warnings) throws IOException;
 
+    /** As {@link #change}, for the removal of the tables with a name. A cluster needs no quorum for it. */
+    default String remove(String plugin, String name, UnaryOperator<Map<String, Object>> edit, List<String> warnings)
+            throws IOException {
+        return change(plugin, edit, warnings);
+    }
+
     /** Starts a plug-in, now and after each restart. */
     void startPlugin(String plugin) throws IOException;
 }

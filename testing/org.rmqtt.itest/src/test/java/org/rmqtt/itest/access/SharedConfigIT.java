@@ -35,6 +35,7 @@ import org.rmqtt.itest.fixture.Peer;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SharedConfigIT {
     private static final String BRIDGE = "/bridges/rmqtt-bridge-egress-mqtt/far";
+    private static final String LINKS = "/bridges/rmqtt-link/";
     private static final String SYS = "rmqtt-sys-topic";
 
     @TempDir
@@ -281,6 +282,10 @@ class SharedConfigIT {
     @Order(Integer.MAX_VALUE - 1)
     void withoutAQuorumAccessIsRevokedButNotGranted() throws Exception {
         change(api(1), "PUT", "/users", "{'username': 'pump', 'password': 'pw'}");
+        for (String name : List.of("plant", "shop")) {
+            String grant = json("{'name': '%s', 'in': ['#'], 'server': 'tcp://hub:1883'}".formatted(name));
+            assertThat(api(1).post("/links", grant).status()).isEqualTo(200);
+        }
         nodes.kill(2);
         nodes.kill(3);
 
@@ -294,6 +299,13 @@ class SharedConfigIT {
         assertThat(api(1).get("/cluster/update").text()).contains("users/pump is not committed");
         api(1).await("/alarms", answer -> alarms(answer).contains("removal of users/pump"));
 
+        assertThat(api(1).call("DELETE", LINKS + "plant", null).text()).contains("\"pending\":true");
+        assertThat(api(1).call("PUT", LINKS + "shop", json("{'enable': false}")).text())
+                .contains("\"pending\":true");
+        assertThat(api(1).call("PUT", LINKS + "shop", json("{'enable': true}")).text())
+                .contains("quorum");
+        awaitOnlyGrant(1, "shop", false);
+
         nodes.launch(2);
         nodes.launch(3);
         for (int node : List.of(2, 3)) {
@@ -302,8 +314,21 @@ class SharedConfigIT {
                     .await(
                             "/users",
                             answer -> answer.status() == 200 && !answer.text().contains("pump"));
+            awaitOnlyGrant(node, "shop", false);
         }
-        api(1).await("/alarms", answer -> !alarms(answer).contains("users/pump"));
+        api(1).await("/alarms", answer -> !alarms(answer).contains("not committed"));
+        change(api(2), "PUT", LINKS + "shop", "{'enable': true}");
+        awaitOnlyGrant(1, "shop", true);
+        change(api(3), "DELETE", LINKS + "shop", null);
+    }
+
+    private void awaitOnlyGrant(int node, String name, boolean isEnabled) {
+        api(node)
+                .await(
+                        "/plugins/" + node + "/rmqtt-link/config",
+                        answer -> answer.text().contains(name)
+                                && answer.text().split("secret_hash", -1).length == 2
+                                && answer.text().matches("(?s).*enable\\W+false.*") != isEnabled);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
@@ -57,6 +58,17 @@ public record BridgeConfigEndpoints(
         return key -> changes.isShared(ClusterConfig.SETTINGS, plugin + "/" + bridge.prefix() + key);
     }
 
+    /** A link or a grant gives another site access, so removing or disabling it needs no quorum. */
+    private boolean isReplicatedLink(String plugin, SavedBridge bridge) {
+        return plugin.equals(LinkIds.PLUGIN)
+                && requiresLog(plugin, bridge, "name")
+                && requiresLog(plugin, bridge, "enable");
+    }
+
+    private boolean requiresLog(String plugin, SavedBridge bridge, String key) {
+        return changes.requiresLog(ClusterConfig.SETTINGS, plugin + "/" + bridge.prefix() + key);
+    }
+
     private CompletionStage<Reply> onEachNode(String query, Request request, JsonObject keys) {
         return changes.onEachNode(
                 query, Json.of("plugin", request.path("plugin"), "name", request.path("name"), "keys", keys));
@@ -66,6 +78,9 @@ public record BridgeConfigEndpoints(
         String plugin = request.path("plugin");
         SavedBridge bridge = find(plugin, request.path("name"));
         JsonObject keys = request.object().json();
+        if (keys.equals(Json.of("enable", false)) && isReplicatedLink(plugin, bridge)) {
+            return changes.revokeTable(request.caller(), plugin, request.path("name"), bridge.withPrefix(keys));
+        }
         return keys.keySet().stream().allMatch(isShared(plugin, bridge))
                 ? changes.configure(request.caller(), plugin, bridge.withPrefix(keys))
                 : onEachNode(SET, request, keys);
@@ -75,6 +90,10 @@ public record BridgeConfigEndpoints(
     private CompletionStage<Reply> delete(Request request) {
         String plugin = request.path("plugin");
         SavedBridge bridge = find(plugin, request.path("name"));
+        if (isReplicatedLink(plugin, bridge)) {
+            JsonObject keys = bridge.withPrefix(bridge.removal(key -> requiresLog(plugin, bridge, key)));
+            return changes.revokeTable(request.caller(), plugin, request.path("name"), keys);
+        }
         JsonObject shared = bridge.removal(isShared(plugin, bridge));
         return shared.has("name")
                 ? changes.configure(request.caller(), plugin, bridge.withPrefix(shared))

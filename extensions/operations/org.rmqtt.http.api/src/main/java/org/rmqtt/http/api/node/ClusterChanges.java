@@ -107,7 +107,16 @@ public final class ClusterChanges {
 
     /** Removes a key that grants access. Without a quorum, the reply has {@code pending} instead of a version. */
     public CompletionStage<Reply> revoke(Caller caller, String scope, String key) {
-        CompletionStage<ClusterConfig.Revoked> revoked = config().revoke(author(caller), scope, key);
+        return reportRevoked(config().revoke(author(caller), scope, key));
+    }
+
+    /** The same for a change that only takes access away from a named table of a plug-in. */
+    public CompletionStage<Reply> revokeTable(Caller caller, String plugin, String name, JsonObject values) {
+        return reportRevoked(CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
+                .thenCompose(changes -> config().revokeTable(author(caller), plugin, name, changes)));
+    }
+
+    private CompletionStage<Reply> reportRevoked(CompletionStage<ClusterConfig.Revoked> revoked) {
         return revoked.handle((outcome, failure) -> failure == null && outcome.version() == 0
                         ? CompletableFuture.completedFuture(pending(outcome))
                         : report(revoked.thenApply(ClusterConfig.Revoked::version)))
