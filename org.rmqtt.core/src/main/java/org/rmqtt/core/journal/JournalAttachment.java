@@ -112,6 +112,11 @@ public final class JournalAttachment implements Journal {
             }
 
             @Override
+            public void onRestored() {
+                visitor.onRestored();
+            }
+
+            @Override
             public Function<byte[], Optional<byte[]>> summarizer() {
                 return visitor instanceof SummaryVisitor summaries ? summaries.summarizer() : any -> Optional.empty();
             }

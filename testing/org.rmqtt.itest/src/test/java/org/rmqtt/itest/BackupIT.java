@@ -22,6 +22,7 @@ import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.test.support.Await;
@@ -122,6 +123,10 @@ class BackupIT {
                 Peer away = Peer.of(4, "away").notClean().connect(broker.port())) {
             away.subscribe("t", 1);
             away.publish("t", 1, "queued");
+            try (Peer meter = Peer.of(4, "meter").notClean().connect(broker.port())) {
+                meter.subscribe("unused", 1);
+                beginExchange(meter, "before");
+            }
             String operator = api(broker)
                     .post("/tokens", "{\"name\":\"night-shift\",\"scope\":\"operate\",\"duration\":\"forever\"}")
                     .object()
@@ -149,10 +154,28 @@ class BackupIT {
         try (BrokerProcess broker = start("new");
                 Peer back = Peer.of(4, "away").notClean().connect(broker.port())) {
             assertThat(back.take().text()).isEqualTo("queued");
+            assertAnOpenExchangeHasEnded(broker, back);
             assertThat(api(broker).get("/bans").text()).contains("mallory");
             assertThat(api(broker).get("/tokens").text()).contains("night-shift");
             assertThat(api(broker).get("/accounts").text()).contains("ada");
         }
+    }
+
+    /** Publishes with QoS 2 and always the same packet identifier, and sends no PUBREL. */
+    private static void beginExchange(Peer publisher, String topic) throws IOException {
+        publisher.sendPublish(4, topic, 9, Props.none(), "new");
+        publisher.awaitAck(5, 9);
+    }
+
+    private void assertAnOpenExchangeHasEnded(BrokerProcess broker, Peer reader) throws IOException {
+        reader.subscribe("after", 1);
+        try (Peer meter = Peer.of(4, "meter").notClean().connect(broker.port())) {
+            beginExchange(meter, "after");
+            meter.publish("after", 1, "last");
+        }
+        assertThat(reader.take().text()).isEqualTo("new");
+        assertThat(directory.resolve("new/data/sessions").resolve(DataFiles.RESTORED))
+                .doesNotExist();
     }
 
     /** A file in the place of Ratis' temporary directory stands for a full disk. */
