@@ -1,5 +1,6 @@
 package org.rmqtt.core.client;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
@@ -9,6 +10,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
+import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.session.LoopContext;
 
@@ -21,6 +23,9 @@ final class LinkInflow {
     private static final int HEARTBEAT_PACKET_ID = 0xF000;
 
     private static final long HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** By then the plug-in knows which filters a lost node has left without a subscriber. */
+    private static final long NODE_LOSS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientConnection client;
     private final LoopContext context;
@@ -43,7 +48,23 @@ final class LinkInflow {
         }
         Guarded<LinkGate> gate = context.services().hooks().linkGate();
         return (message.qos() != QoS.AT_MOST_ONCE && context.delivery().hasSlowSubscriber(message.topic()))
-                || (gate != null && gate.call(each -> each.awaitsSubscriber(message), false));
+                || (gate != null
+                        && (mayLoseSubscriber(gate, message)
+                                || gate.call(each -> each.awaitsSubscriber(message), false)));
+    }
+
+    /** A clean subscriber ends with its node, so the wait for it begins when that node stops responding. */
+    private boolean mayLoseSubscriber(Guarded<LinkGate> gate, Message message) {
+        LoopDelivery delivery = context.delivery();
+        if (!delivery.isClustered()) {
+            return false;
+        }
+        long sinceLoss = delivery.nanosSinceNodeLoss();
+        long nanos = sinceLoss < NODE_LOSS_NANOS ? sinceLoss : delivery.subscriberSilenceNanos(message.topic());
+        return nanos != Long.MAX_VALUE
+                && nanos
+                        < gate.call(each -> each.linger(message.origin()), Duration.ZERO)
+                                .toNanos();
     }
 
     /**

@@ -130,7 +130,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
         CommitProbe probe = new CommitProbe(env, replica, parts.log());
         ReplicaHealth health = new ReplicaHealth(env, state, replica, hub);
         readiness = new MemberReadiness(thread, state, retained, withdrawal, conflicts, probe);
-        report = new ClusterReport(id, state, readiness, health, unreplicated, finalizer, zone, inboxes);
+        report = new ClusterReport(id, state, readiness, health, unreplicated, finalizer, zone, inboxes, hub);
         gauges = new ClusterGauges(state, replica, hub, disks, inboxes, losses, health);
 
         // heartbeats

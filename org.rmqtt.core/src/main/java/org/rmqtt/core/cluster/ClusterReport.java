@@ -5,6 +5,7 @@ import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.ZoneReport;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.core.cluster.failover.InboxMover;
+import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.state.BrokerState;
 
 /** The status of the cluster as this node sees it. Any thread, while nothing is applied. */
@@ -17,6 +18,7 @@ final class ClusterReport {
     private final Finalizer finalizer;
     private final NodeZone zone;
     private final InboxMover inboxes;
+    private final PeerHub hub;
 
     ClusterReport(
             long nodeId,
@@ -26,7 +28,8 @@ final class ClusterReport {
             UnreplicatedData unreplicated,
             Finalizer finalizer,
             NodeZone zone,
-            InboxMover inboxes) {
+            InboxMover inboxes,
+            PeerHub hub) {
         this.nodeId = nodeId;
         this.state = state;
         this.readiness = readiness;
@@ -35,6 +38,7 @@ final class ClusterReport {
         this.finalizer = finalizer;
         this.zone = zone;
         this.inboxes = inboxes;
+        this.hub = hub;
     }
 
     ClusterView view(BrokerState shared) {
@@ -48,6 +52,7 @@ final class ClusterReport {
                 health.singleReplicaSeconds(),
                 state.settings().replicas().replicas(),
                 unreplicated.nodes(),
+                hub.silentNodes(),
                 state.membership().hasLeft());
     }
 

@@ -72,6 +72,7 @@ public final class Views {
             long oneCopySeconds,
             int replicas,
             long unreplicatedNodes,
+            List<Long> unresponsiveNodes,
             boolean hasLeft) {
         LogStatus status = log == null
                 ? new LogStatus("", trouble.isEmpty() ? "none" : "down", "", 0, 0, -1, List.of(), Map.of(), Map.of())
@@ -84,6 +85,10 @@ public final class Views {
                             state, replicas, status.members().size()));
             figures.put("nodes_with_unreplicated_data", unreplicatedNodes);
             figures.put("sessions_backfilling", (long) state.backfilling());
+        }
+        if (status.leaderId() == 0) {
+            // nobody can declare them down
+            unresponsiveNodes.forEach(node -> figures.put("node_" + node + "_unresponsive", 1L));
         }
         if (hasLeft) {
             figures.put("left_cluster", 1L);

@@ -97,6 +97,16 @@ public interface Forwarder {
     /** Adds backpressure for the last message to a node, which lasts while it and the items before it are more than {@code items}. */
     default void limitInFlight(long nodeId, long items) {}
 
+    /** For how long another node has not responded; {@link Long#MAX_VALUE} if it responds. */
+    default long silenceNanos(long nodeId) {
+        return Long.MAX_VALUE;
+    }
+
+    /** The time since another node has last gone down or left; {@link Long#MAX_VALUE} if none has. */
+    default long nanosSinceNodeLoss() {
+        return Long.MAX_VALUE;
+    }
+
     /** The backpressure that has been met since the last call. */
     Congestion takeCongestion();
 }

@@ -556,6 +556,46 @@ public final class LoopDelivery {
         return routing.current().hasSlowSubscriber(topic, shared.picker().avoidsFull());
     }
 
+    /**
+     * For how long a subscriber of a topic has been on a node that does not respond: the shortest such time, or {@link Long#MAX_VALUE}. A shared
+     * group counts if that is so for all its members.
+     */
+    public long subscriberSilenceNanos(String topic) {
+        long shortest = Long.MAX_VALUE;
+        for (FilterRoutes routes : cache.match(routing.current(), topic).routes) {
+            for (long node : routes.remoteNodes()) {
+                shortest = Math.min(shortest, forwarder.silenceNanos(node));
+            }
+            for (SharedGroup group : routes.groups()) {
+                shortest = Math.min(shortest, silenceNanos(group));
+            }
+        }
+        return shortest;
+    }
+
+    private long silenceNanos(SharedGroup group) {
+        long shortest = Long.MAX_VALUE;
+        for (SharedGroup.Member member : group.members()) {
+            long nanos = forwarder.silenceNanos(member.nodeId());
+            if (nanos == Long.MAX_VALUE) {
+                return nanos;
+            }
+            shortest = Math.min(shortest, nanos);
+        }
+        return shortest;
+    }
+
+    /** Whether this loop forwards messages to other nodes. */
+    @SuppressWarnings("ReferenceEquality")
+    public boolean isClustered() {
+        return forwarder != Forwarder.NONE;
+    }
+
+    /** The time since another node has last gone down or left; {@link Long#MAX_VALUE} if none has. */
+    public long nanosSinceNodeLoss() {
+        return forwarder.nanosSinceNodeLoss();
+    }
+
     /** Whether a message from a link has a receiver. Every subscriber on another node counts as one, even a link. */
     public boolean hasSubscriberBesidesLinks(String topic) {
         for (FilterRoutes routes : cache.match(routing.current(), topic).routes) {

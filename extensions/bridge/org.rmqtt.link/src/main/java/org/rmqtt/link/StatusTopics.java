@@ -65,7 +65,7 @@ final class StatusTopics {
             // a node that is about to rejoin its cluster would replace the cluster's newer status
             if ((cluster.member() || hasStarted()) && !cluster.figures().containsKey("left_cluster")) {
                 reconciler
-                        .reconcile(observe(), retained(), cluster.nodes(), System.nanoTime())
+                        .reconcile(observe(), retained(), reachableNodes(cluster), System.nanoTime())
                         .forEach((name, status) -> runtime.publish(status.message(name, runtime.nodeId())));
             }
         } catch (ExecutionException | TimeoutException | InvalidSyntaxException | RuntimeException e) {
@@ -73,6 +73,13 @@ final class StatusTopics {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Without a quorum, a node that has failed still counts as up. */
+    private static List<Long> reachableNodes(ClusterView cluster) {
+        return cluster.nodes().stream()
+                .filter(node -> !cluster.figures().containsKey("node_" + node + "_unresponsive"))
+                .toList();
     }
 
     private boolean hasStarted() throws InvalidSyntaxException {

@@ -435,6 +435,16 @@ public final class LaneSet implements Forwarder {
     }
 
     @Override
+    public long silenceNanos(long nodeId) {
+        return hub.silenceNanos(nodeId);
+    }
+
+    @Override
+    public long nanosSinceNodeLoss() {
+        return hub.nanosSinceNodeLoss();
+    }
+
+    @Override
     public Congestion takeCongestion() {
         Congestion ofLanes = takeLaneCongestion().or(inFlightLimits);
         inFlightLimits = Congestion.NONE;

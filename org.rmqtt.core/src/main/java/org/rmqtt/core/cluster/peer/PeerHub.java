@@ -79,6 +79,9 @@ public final class PeerHub implements PeerListener, StateObserver {
     /** For each node the loops that have not heard of it lately, and the connections that are broken. */
     private final Map<Long, Silence> silent = new ConcurrentHashMap<>();
 
+    private volatile long lostNodeNanos;
+    private volatile boolean hasLostNode;
+
     private volatile Runnable silenceListener = () -> {};
     private final List<NodeRef> reportTo = new ArrayList<>();
     private final Set<NodeRef> reportsUnderWay = ConcurrentHashMap.newKeySet();
@@ -268,6 +271,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private static final class Silence {
         private final AtomicLong loops = new AtomicLong();
         private volatile boolean isBroken;
+        private volatile long sinceNanos;
 
         boolean isOver() {
             return !isBroken && loops.get() == 0;
@@ -282,6 +286,9 @@ public final class PeerHub implements PeerListener, StateObserver {
     private void change(long node, Consumer<Silence> change) {
         Silence silence = silent.computeIfAbsent(node, id -> new Silence());
         boolean before = silence.isOver();
+        if (before) {
+            silence.sinceNanos = env.nanoTime();
+        }
         change.accept(silence);
         if (before != silence.isOver()) {
             LOG.debug("Node {} {}", node, before ? "is unresponsive" : "is responding again");
@@ -307,6 +314,17 @@ public final class PeerHub implements PeerListener, StateObserver {
     private boolean isSilent(long node) {
         Silence silence = silent.get(node);
         return silence != null && !silence.isOver();
+    }
+
+    /** For how long another node has not responded; {@link Long#MAX_VALUE} if it responds. Any thread. */
+    long silenceNanos(long node) {
+        Silence silence = silent.get(node);
+        return silence == null || silence.isOver() ? Long.MAX_VALUE : env.nanoTime() - silence.sinceNanos;
+    }
+
+    /** The time since another node has last gone down or left; {@link Long#MAX_VALUE} if none has. Any thread. */
+    long nanosSinceNodeLoss() {
+        return hasLostNode ? env.nanoTime() - lostNodeNanos : Long.MAX_VALUE;
     }
 
     /** The other nodes that are up and do not answer; any thread. */
@@ -341,6 +359,8 @@ public final class PeerHub implements PeerListener, StateObserver {
     @Override
     public void nodeGone(NodeRef node, Gone how) {
         if (peers.remove(node.id(), node)) {
+            lostNodeNanos = env.nanoTime();
+            hasLostNode = true;
             goneInCommand.put(node, how);
             progress.forget(node.id());
         }

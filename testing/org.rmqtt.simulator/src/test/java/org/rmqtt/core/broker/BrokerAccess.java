@@ -45,6 +45,11 @@ public final class BrokerAccess {
         });
     }
 
+    /** The other nodes that are up and do not respond. */
+    public static List<Long> silentNodes(Broker broker) {
+        return broker.cluster().hub().silentNodes();
+    }
+
     /** The sessions for which links wait. */
     public static List<String> slowSubscribers(Broker broker) {
         return List.copyOf(broker.routing().slow().clients());

@@ -141,6 +141,49 @@ class LinkPacerTest extends ClusterScenario {
         assertThat(link.acknowledged()).hasSize(BACKLOG);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"t", "$share/g/t"})
+    void theLinkWaitsFromTheCrashOfACleanSubscribersNode(String filter) {
+        start(3);
+        SimClient lost = new SimClient(cluster, "lost", true);
+        connect(lost, 3);
+        subscribe(lost, filter, QoS.AT_LEAST_ONCE);
+        cluster.node(3).kill();
+        until("the node is unresponsive", () -> BrokerAccess.silentNodes(broker(1))
+                .contains(3L));
+
+        sendBacklog(QoS.AT_LEAST_ONCE);
+        until("the node is down", () -> BrokerAccess.silentNodes(broker(1)).isEmpty());
+        SimClient back = new SimClient(cluster, "back", true);
+        connect(back, 2);
+        subscribe(back, filter, QoS.AT_LEAST_ONCE);
+        runUntilReceived(BACKLOG, 0, back);
+        assertThat(back.deliveries()).hasSize(BACKLOG);
+    }
+
+    @Test
+    void aNodeWithoutAQuorumNamesTheNodesThatMayHaveTakenALinkDown() {
+        start(3);
+        cluster.node(2).kill();
+        cluster.node(3).kill();
+
+        cluster.scheduler().runFor(15_000);
+        assertThat(await(broker(1).cluster().view()).figures())
+                .containsKeys("node_2_unresponsive", "node_3_unresponsive");
+    }
+
+    @Test
+    void aCrashedNodeWithoutASubscriberOfTheTopicDelaysNothing() {
+        start(3);
+        cluster.node(3).kill();
+        until("the node is unresponsive", () -> BrokerAccess.silentNodes(broker(1))
+                .contains(3L));
+
+        sendBacklog(QoS.AT_LEAST_ONCE);
+        until("the backlog has crossed", () -> link.acknowledged().size() == BACKLOG);
+        assertThat(link.heartbeats()).isZero();
+    }
+
     @Test
     void theWaitEndsWhenTheNodeOfTheSubscriberFails() {
         start(3);
