@@ -3,6 +3,7 @@ package org.rmqtt.itest.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,31 @@ class HttpApiAccessIT {
             witness.publish("x", "y", 1);
             assertThat(witness.stayedConnected()).isTrue();
         }
+    }
+
+    @Test
+    void aBlankTokenIsRefusedAndAnEmptyOneWarns() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                .plugin(NAME, "http_bearer_token = \"secret\"\n")
+                .start()) {
+            Api api = new Api(broker, "Authorization", "Bearer secret");
+            api.await("/clients", answer -> answer.status() == 200);
+            for (String node : List.of("1", "all")) {
+                assertThat(setToken(api, node, "\"secret\"").notice()).isEmpty();
+                assertThat(setToken(api, node, "\" \"").status()).isEqualTo(400);
+                assertThat(setToken(api, node, "\"new\\n\"").status()).isEqualTo(400);
+                assertThat(api.get("/clients").status()).isEqualTo(200);
+
+                int mark = broker.mark();
+                assertThat(setToken(api, node, "\"\"").notice()).contains("without authentication");
+                broker.awaitLine(mark, line -> line.contains("WARN") && line.contains("removed by an empty string"));
+                assertThat(setToken(api, node, "null").notice()).isEmpty();
+            }
+        }
+    }
+
+    private static Api.Answer setToken(Api api, String node, String json) throws Exception {
+        return api.call("PUT", "/plugins/" + node + "/" + NAME + "/config", "{\"http_bearer_token\": " + json + "}");
     }
 
     @Test

@@ -2,10 +2,13 @@ package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.MainTokenInput;
+import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClusterChanges;
 
@@ -18,10 +21,7 @@ record ConfigEndpoints(ClusterChanges changes) {
                 "set_cluster_plugin_config",
                 "Changes keys of a plug-in's configuration on all nodes",
                 List.of(),
-                request -> changes.configure(
-                        request.caller(),
-                        request.path("plugin"),
-                        request.object().json())));
+                this::configure));
         all.add(new Endpoint(
                 "PUT",
                 "/plugins/all/{plugin}/load",
@@ -76,5 +76,12 @@ record ConfigEndpoints(ClusterChanges changes) {
                 revision.author(),
                 "changes",
                 keys);
+    }
+
+    private CompletionStage<Reply> configure(Request request) {
+        String plugin = request.path("plugin");
+        JsonObject values = request.object().json();
+        return changes.configure(request.caller(), plugin, values)
+                .thenApply(reply -> MainTokenInput.warnIfEmpty(plugin, values, reply));
     }
 }

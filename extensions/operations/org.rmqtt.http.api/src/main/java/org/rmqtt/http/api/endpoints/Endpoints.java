@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
 import org.rmqtt.http.api.figures.HistoryReplicas;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.MainTokenInput;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClusterChanges;
@@ -325,16 +326,19 @@ public final class Endpoints {
 
     private CompletionStage<Reply> plugin(Request request, String what) {
         JsonObject with = new JsonObject();
-        with.addProperty("plugin", request.path("plugin"));
+        String plugin = request.path("plugin");
+        with.addProperty("plugin", plugin);
         if (what.equals("plugin.set")) {
             with.add("config", request.object().json());
         }
-        boolean leavesCluster =
-                what.equals("plugin.unload") && request.path("plugin").equals(NodeQueries.RAFT);
+        boolean leavesCluster = what.equals("plugin.unload") && plugin.equals(NodeQueries.RAFT);
         long node = request.node();
         return json(queries.ask(node, what, with).thenApply(answer -> EachNode.unpersistedReason(answer)
                         .<JsonElement>map(reason -> Json.of("errors", new NodeAnswers(Map.of(node, reason)).errors()))
                         .orElse(answer)))
-                .thenApply(reply -> leavesCluster ? reply.withNotice(LEFT_CLUSTER) : reply);
+                .thenApply(reply -> leavesCluster ? reply.withNotice(LEFT_CLUSTER) : reply)
+                .thenApply(reply -> with.get("config") instanceof JsonObject values
+                        ? MainTokenInput.warnIfEmpty(plugin, values, reply)
+                        : reply);
     }
 }

@@ -32,6 +32,7 @@ import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.MainTokenInput;
 import org.rmqtt.http.api.http.Tokens;
 
 /** Looks at plug-ins of this node, starts, stops and reconfigures them. What takes time is done by a thread of its own. */
@@ -247,6 +248,8 @@ public final class PluginActions {
                 properties.remove(key);
             } else if (!plugin.equals(ApiSettings.PLUGIN) || !key.equals(Tokens.MAIN)) {
                 properties.put(key, value);
+            } else {
+                MainTokenInput.check(value.toString());
             }
         });
         try {
