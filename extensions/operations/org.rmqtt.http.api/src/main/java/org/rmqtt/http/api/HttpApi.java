@@ -353,7 +353,9 @@ public final class HttpApi implements ConfigurationListener {
         new BackupArchive(runtime.nodeId(), data.resolve("http-api-backup"), () -> backups).addTo(all);
         services.add(context.registerService(Alarms.class, alarms, null));
         services.add(context.registerService(AuditLog.class, audit, null));
-        services.add(context.registerService(ConfigScope.class, new TokenScope(tokens), null));
+        TokenScope tokenScope =
+                new TokenScope(tokens, () -> log.read(TokenScope.NAME).version());
+        services.add(context.registerService(ConfigScope.class, tokenScope, null));
         services.add(context.registerService(ConfigScope.class, logins.configScope(), null));
         services.add(context.registerService(Backup.class, this::backUpAccess, null));
         services.add(context.registerService(Logins.class, logins, null));
@@ -450,6 +452,7 @@ public final class HttpApi implements ConfigurationListener {
         try {
             traces.sweep();
             logins.synchronize();
+            tokenChanges.pull();
             // a node that is starting calls nobody out of bed
             if (!listeners.isEmpty() || ManagementFactory.getRuntimeMXBean().getUptime() > STARTING_MILLIS) {
                 alarms.look();

@@ -3,7 +3,7 @@ package org.rmqtt.http.api.http;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.config.ConfigScope;
 
 /** The hashes of the API's tokens as a part of the cluster configuration. A revocation is never rolled back. */
@@ -13,11 +13,17 @@ public final class TokenScope implements ConfigScope {
     private static final int HASH_CHARS = 8;
 
     private final Tokens tokens;
+    private final LongSupplier version;
     private List<Tokens.Token> named;
     private Map<String, String> values = Map.of();
 
-    public TokenScope(Tokens tokens) {
+    /** The main token of a failed write. Its retry must not undo a later one, from an edit or from another node's log. */
+    private String unsavedMain = "";
+
+    /** {@code version} gives the version of this scope in the node's log. */
+    public TokenScope(Tokens tokens, LongSupplier version) {
         this.tokens = tokens;
+        this.version = version;
     }
 
     /** The change that sets the main token. */
@@ -52,8 +58,13 @@ public final class TokenScope implements ConfigScope {
     @Override
     public void apply(Map<String, String> changes) {
         tokens.learn(named(changes));
-        Optional.ofNullable(changes.get(Tokens.MAIN)).ifPresent(tokens::replaceMainHash);
+        String main = changes.get(Tokens.MAIN);
+        if (main != null && !main.equals(unsavedMain)) {
+            tokens.applyCommittedMain(new Tokens.CommittedMain(version.getAsLong(), main));
+            unsavedMain = main;
+        }
         tokens.file().save();
+        unsavedMain = "";
     }
 
     /** The named tokens among the values of the scope. */

@@ -33,6 +33,8 @@ public final class Tokens {
     private static final long REMEMBERED_MILLIS = TimeUnit.DAYS.toMillis(365);
 
     private static final String NONE = hash("");
+    /** In the place of a hash: it requires authentication, but no secret matches it. */
+    private static final String LOCKED = "0".repeat(NONE.length());
 
     /** Times are milliseconds since the epoch; 0 is never. */
     public record Token(String hash, String name, Scope scope, long created, long ends, long revoked) {
@@ -46,15 +48,28 @@ public final class Tokens {
     /** A new token with its secret. */
     public record Issued(Token token, String secret) {}
 
+    /** The hash of the main token in the Raft log, at a version of its scope. */
+    public record CommittedMain(long version, String hash) {}
+
     /**
      * The file.
      *
-     * @param main the main token as it was last set through the API or after that by an edit, or null
+     * @param main the main token as it was last set through the API, {@link #LOCKED} after a later edit, or null
      * @param replaced what the configuration had when the API set it; any other value there counts
+     * @param standalone whether the node has had {@code main} without a Raft log
+     * @param applied the log's main token that this node has applied last, or null
      */
-    private record Stored(String main, String replaced, List<Token> tokens) {
+    private record Stored(String main, String replaced, boolean standalone, CommittedMain applied, List<Token> tokens) {
         Stored {
             tokens = List.copyOf(tokens);
+        }
+
+        Stored withMain(String newMain, String newReplaced) {
+            return new Stored(newMain, newReplaced, false, applied, tokens);
+        }
+
+        Stored withApplied(CommittedMain newApplied) {
+            return new Stored(main, replaced, false, newApplied, tokens);
         }
     }
 
@@ -63,11 +78,8 @@ public final class Tokens {
     /** The tokens in the Raft log, revoked ones included. */
     private List<Token> committed = List.of();
 
-    private volatile Stored stored = new Stored(null, null, List.of());
+    private volatile Stored stored = new Stored(null, null, false, null, List.of());
     private volatile String configured;
-
-    /** The hash of the main token from the API that an edit of the configuration has replaced. */
-    private volatile String overridden = "";
 
     /** Fails if the file is damaged: going on without it might open the API. */
     public Tokens(Path file, String main, LongSupplier clock) {
@@ -99,18 +111,24 @@ public final class Tokens {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Accepts the main token of the configuration. If the one that the API has replaced returns there, it stays replaced. */
+    /**
+     * Accepts the main token of the configuration. If the one that the API has replaced returns there, it stays replaced. A token from the
+     * configuration never outlives its line.
+     */
     public void configure(String main) {
         synchronized (this) {
             configured = hash(main);
             if (stored.main == null || configured.equals(stored.replaced) || configured.equals(stored.main)) {
                 return;
             }
-            overridden = stored.main;
-            if (NONE.equals(stored.replaced)) {
-                stored = new Stored(null, null, stored.tokens);
-            } else if (!configured.equals(NONE)) {
-                stored = new Stored(configured, stored.replaced, stored.tokens);
+            if (stored.applied == null) {
+                // an earlier release has not recorded whether the token that this edit ends came from the log
+                stored = stored.withApplied(new CommittedMain(0, stored.main));
+            }
+            if (NONE.equals(stored.replaced) || stored.main.equals(stored.replaced)) {
+                stored = stored.withMain(null, null);
+            } else if (!configured.equals(NONE) && !stored.main.equals(LOCKED)) {
+                stored = stored.withMain(LOCKED, stored.replaced);
             }
         }
         file.trySave();
@@ -119,21 +137,56 @@ public final class Tokens {
     /** Takes one that counts in its place. */
     public void replaceMain(String main) {
         replaceMainHash(hash(main));
-    }
-
-    void replaceMainHash(String hash) {
-        synchronized (this) {
-            stored = new Stored(
-                    hash,
-                    hash.equals(configured) && stored.replaced != null ? stored.replaced : configured,
-                    stored.tokens);
-        }
         file.save();
     }
 
-    /** Whether an edit of this node's configuration has replaced the main token of this hash by another one. */
-    public boolean hasOverridden(String hash) {
-        return overridden.equals(hash) && areRequired() && !main().equals(hash);
+    private synchronized void replaceMainHash(String hash) {
+        stored = stored.withMain(
+                hash, hash.equals(configured) && stored.replaced != null ? stored.replaced : configured);
+    }
+
+    /** Applies the log's main token in memory. If the configuration has it already, it still ends with its line there. */
+    synchronized void applyCommittedMain(CommittedMain inLog) {
+        if (!inLog.hash.equals(main())) {
+            replaceMainHash(inLog.hash);
+        }
+        stored = stored.withApplied(inLog);
+    }
+
+    /** Applies the main token of another node's log in memory, unless this node has applied it or a later one. */
+    public synchronized void learnCommittedMain(CommittedMain inLog) {
+        if (stored.applied == null || (inLog.version > stored.applied.version && !hasApplied(inLog.hash))) {
+            applyCommittedMain(inLog);
+        }
+    }
+
+    /** Whether the log's main token has been in effect here. Records that, for a file from an earlier release or another log. */
+    public synchronized boolean confirmApplied(CommittedMain inLog) {
+        if (inLog.hash.equals(main()) || hasApplied(inLog.hash)) {
+            stored = stored.withApplied(inLog);
+        }
+        return hasApplied(inLog.hash);
+    }
+
+    private boolean hasApplied(String hash) {
+        return stored.applied != null && stored.applied.hash.equals(hash);
+    }
+
+    /** Records in memory that the node runs without a Raft log. */
+    public synchronized void markStandalone() {
+        if (stored.main != null) {
+            stored = new Stored(stored.main, stored.replaced, true, stored.applied, stored.tokens);
+        }
+    }
+
+    /** Whether the API has replaced the main token of this hash before the node joined its cluster. */
+    public synchronized boolean hasReplacedStandalone(String hash) {
+        return stored.standalone && hash.equals(stored.replaced) && !hash.equals(main());
+    }
+
+    /** Whether no main token works, because a replaced one has returned to the configuration after another edit. */
+    public boolean isLocked() {
+        return main().equals(LOCKED);
     }
 
     /** The hash of the main token. */
@@ -248,7 +301,7 @@ public final class Tokens {
                     && (token.ends != 0 && token.ends <= now
                             || token.revoked != 0 && now - token.revoked > REMEMBERED_MILLIS);
         });
-        return new Stored(stored.main, stored.replaced, List.copyOf(known.values()));
+        return new Stored(stored.main, stored.replaced, stored.standalone, stored.applied, List.copyOf(known.values()));
     }
 
     private static Map<String, Token> byHash(Stream<Token> tokens) {

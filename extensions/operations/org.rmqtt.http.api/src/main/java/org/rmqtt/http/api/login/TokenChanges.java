@@ -21,26 +21,32 @@ import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.ScopeCommitter;
 import org.rmqtt.http.api.node.ScopeCommitter.NotCommittedException;
 import org.rmqtt.http.api.node.ScopeCommitter.Revision;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates and revokes named tokens. In a Raft cluster a token is created only through the log. Without a quorum, a revocation applies on
  * the reachable nodes, and any of them commits it later. Thread-safe; blocks.
  */
 public final class TokenChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(TokenChanges.class);
     private static final String PUSH = "tokens";
+    private static final String LOCKED = "The configured http_bearer_token is refused, because it was replaced through"
+            + " the API. Set a new one in rmqtt-http-api.toml";
 
     private final Tokens tokens;
     private final ScopeCommitter committer;
     private final NodeQueries queries;
-    private final MainTokenEdits mainTokenEdits;
+    private final MainTokenSync mainToken;
     private volatile boolean isWaitingForQuorum;
+    private volatile boolean isLocked;
 
     /** The executor writes the file. */
     public TokenChanges(Tokens tokens, ScopeCommitter committer, NodeQueries queries, Executor executor) {
         this.tokens = tokens;
         this.committer = committer;
         this.queries = queries;
-        mainTokenEdits = new MainTokenEdits(tokens, committer, queries);
+        mainToken = new MainTokenSync(tokens, committer, queries);
         queries.offer(PUSH, with -> {
             tokens.learn(List.of(Json.GSON.fromJson(with.get("tokens"), Token[].class)));
             return CompletableFuture.runAsync(tokens.file()::save, executor).thenApply(saved -> Json.of());
@@ -51,6 +57,11 @@ public final class TokenChanges {
     /** Applies what this node has received of the log. Does not block. */
     public void refresh() {
         committer.read(TokenScope.NAME).ifPresent(this::learn);
+    }
+
+    /** Fetches a main token that this node's log has missed, without waiting for it; to be called periodically. */
+    public void pull() {
+        mainToken.pull();
     }
 
     public CompletionStage<NodeAnswers> create(Caller caller, Token token) {
@@ -127,10 +138,19 @@ public final class TokenChanges {
 
     /** Applies the log, commits what it lacks, and repeats a failed write of the file; to be called periodically. */
     public void reconcile() {
+        boolean wasLocked = isLocked;
+        isLocked = tokens.isLocked();
+        if (isLocked && !wasLocked) {
+            // the operator may have no other token with which to read the alarm
+            LOG.warn(LOCKED);
+        }
+        if (!committer.usesLog()) {
+            tokens.markStandalone();
+        }
         boolean isWaiting = false;
         Optional<Snapshot> inLog = committer.read(TokenScope.NAME);
         inLog.ifPresent(this::learn);
-        inLog.ifPresent(mainTokenEdits::reconcile);
+        inLog.ifPresent(mainToken::reconcile);
         if (inLog.isPresent() && !tokens.uncommitted().isEmpty()) {
             try {
                 committer.commit(TokenScope.NAME, ScopeCommitter.WITHDRAWAL_TIMEOUT, snapshot -> {
@@ -145,9 +165,12 @@ public final class TokenChanges {
         tokens.file().trySave();
     }
 
-    /** The alarms about changes that are not committed or not persisted. */
+    /** The alarms about changes that are not committed or not persisted, and about a refused main token. */
     public List<Condition> conditions() {
         List<Condition> conditions = new ArrayList<>();
+        if (isLocked) {
+            conditions.add(new Condition(AlarmKind.CONFIGURATION, Tokens.MAIN, LOCKED));
+        }
         if (isWaitingForQuorum) {
             conditions.add(new Condition(
                     AlarmKind.CONFIGURATION,

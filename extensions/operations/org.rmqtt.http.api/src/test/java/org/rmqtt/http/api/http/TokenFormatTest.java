@@ -15,7 +15,9 @@ class TokenFormatTest {
     @FormatSample(file = "tokens-audit-log-and-alarms/tokens.txt", writers = Tokens.class)
     void tokens(Sample sample, @TempDir Path data) throws IOException {
         Tokens tokens = new Tokens(data.resolve("tokens"), "configured", () -> 1000);
+        tokens.applyCommittedMain(new Tokens.CommittedMain(7, Tokens.hash("committed")));
         tokens.replaceMain("replacement");
+        tokens.markStandalone();
         tokens.merge(Stream.of(Scope.values())
                 .map(scope -> new Tokens.Token(Tokens.hash(scope.word()), scope.word(), scope, 500, 2000, 900))
                 .toList());

@@ -74,6 +74,29 @@ class TokensTest {
     }
 
     @Test
+    void aMainTokenFromTheFileEndsWithItsLine() {
+        Tokens tokens = open("a", "file");
+        tokens.replaceMain("api");
+        List.of("edited", "file").forEach(tokens::configure);
+
+        for (Tokens each : List.of(tokens, open("a", "file"))) {
+            assertThat(List.of("file", "api", "edited", ""))
+                    .allMatch(secret -> each.caller(secret).isEmpty());
+            assertThat(each.areRequired()).isTrue();
+        }
+        assertThat(open("a", "new").caller("new")).isPresent();
+    }
+
+    @Test
+    void aMainTokenThatTheApiHasSetAgainMayReturnToTheFile() {
+        Tokens tokens = open("a", "file");
+        List.of("api", "file").forEach(tokens::replaceMain);
+        List.of("edited", "file").forEach(tokens::configure);
+
+        assertThat(tokens.caller("file")).isPresent();
+    }
+
+    @Test
     void aDamagedFileOpensNothing() throws IOException {
         for (String text : List.of("", "{}", "{\"main\":", "{\"tokens\":[{}]}")) {
             Files.writeString(folder.resolve("a"), text);

@@ -177,6 +177,7 @@ final class TestCluster {
                 applied = log;
             }
             replication.pull();
+            tokenChanges.pull();
             queries.gather("tokens", Json.of("tokens", tokens.all()))
                     .toCompletableFuture()
                     .join();
