@@ -32,6 +32,7 @@ final class LoginStore {
     private final Path file;
     private final LongSupplier clock;
     private volatile Map<String, Login> byId = Map.of();
+    private boolean isUnsaved;
 
     LoginStore(Path file, LongSupplier clock) {
         this.file = file;
@@ -55,20 +56,27 @@ final class LoginStore {
         return List.copyOf(byId.values());
     }
 
-    /** Also drops the expired ones. It works on a full disk, when operators need to sign in most. */
+    /** Also drops the expired ones, and repeats a failed write. It works on a full disk, when operators need to sign in most. */
     synchronized void merge(Collection<Login> others) {
         Map<String, Login> next = merged(others);
-        if (next.equals(byId)) {
+        if (next.equals(byId) && !isUnsaved) {
             return;
         }
         byId = next;
         try {
             OwnerFile.write(file, Json.bytes(Json.GSON.toJsonTree(all())));
+            isUnsaved = false;
         } catch (IOException e) {
             // a restart must not restore a login that has ended
             boolean isDeleted = file.toFile().delete();
-            LOG.warn(
-                    "Failed to write the login file {}{}: {}", file, isDeleted ? ", and deleted it" : "", e.toString());
+            if (!isUnsaved) {
+                LOG.warn(
+                        "Failed to write the login file {}{}; retrying: {}",
+                        file,
+                        isDeleted ? ", and deleted it" : "",
+                        e.toString());
+            }
+            isUnsaved = true;
         }
     }
 

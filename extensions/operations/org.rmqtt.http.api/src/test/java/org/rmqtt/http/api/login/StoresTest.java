@@ -97,4 +97,21 @@ class StoresTest {
 
         assertThat(store.find("a")).isPresent();
     }
+
+    @Test
+    void loginsAreWrittenAgainWhenTheDiskHasSpace(@TempDir Path data) throws IOException {
+        Path file = data.resolve("logins");
+        Login ended = new Login("ended", "ada", "", "", Scope.READ, 1, 9, false);
+        Login other = new Login("other", "bob", "", "", Scope.READ, 1, 9, false);
+        LoginStore store = new LoginStore(file, () -> 2);
+        store.merge(List.of(ended, other));
+        Path obstacle = Files.createDirectories(data.resolve("logins.new/obstacle"));
+        store.merge(List.of(ended.end()));
+        assertThat(file).doesNotExist();
+
+        Files.delete(obstacle);
+        store.merge(List.of());
+
+        assertThat(new LoginStore(file, () -> 2).all()).containsExactly(ended.end(), other);
+    }
 }
