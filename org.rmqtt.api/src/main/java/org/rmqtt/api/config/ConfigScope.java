@@ -34,7 +34,7 @@ public interface ConfigScope {
 
     /**
      * Whether the values are credentials, which the log must not bring back. The cluster then gives up a value that was removed or replaced
-     * by hand on all nodes, and a node commits its withdrawals again if a restored log lacks them. Return false while {@link #values} does
+     * by hand on most nodes, and a node commits its withdrawals again if a restored log lacks them. Return false while {@link #values} does
      * not reflect the node's files.
      */
     default boolean sharesWithdrawals() {

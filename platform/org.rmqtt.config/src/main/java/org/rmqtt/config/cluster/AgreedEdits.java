@@ -10,14 +10,14 @@ import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.support.toml.Canonical;
 
 /**
- * The scope that records which entries of the log were edited by hand on all nodes. A record names the version that it supersedes, so it
- * cannot undo a parallel change, as a write to the key itself could. Earlier releases ignore the scope.
+ * The scope that records which entries of the log were edited by hand on a majority of the nodes. A record names the version that it
+ * supersedes, so it cannot undo a parallel change, as a write to the key itself could. Earlier releases ignore the scope.
  */
 final class AgreedEdits implements ConfigScope {
     private static final String NAME = "edited";
     private static final String PREFIX = NAME + "/";
 
-    /** The record for an entry that all nodes have replaced with the same value, or removed for null. */
+    /** The record for an entry that those nodes have replaced with the same value, or removed for null. */
     static Change replacement(String path, Entry entry, @Nullable String value) {
         return new Change(PREFIX + path, null, Canonical.of(List.of(Applier.stamp(entry), value == null ? "" : value)));
     }
@@ -27,17 +27,24 @@ final class AgreedEdits implements ConfigScope {
         return new Change(PREFIX + path, null, Canonical.of(List.of(Applier.stamp(entry))));
     }
 
-    /** The entries of the log with the records applied. They keep their versions, or an earlier release would apply the old value again. */
+    /** Whether a record supersedes the log's entry of a key. {@code resolved} is a result of {@link #resolve}. */
+    static boolean isEdited(Map<String, Entry> resolved, String path) {
+        return resolved.containsKey(PREFIX + path);
+    }
+
+    /**
+     * The entries of the log with the records applied, and without the outdated records. The entries keep their versions, or an earlier
+     * release would apply the old value again.
+     */
     static Map<String, Entry> resolve(Map<String, Entry> inLog) {
         Map<String, Entry> resolved = new HashMap<>(inLog);
         inLog.forEach((key, edit) -> {
             if (key.startsWith(PREFIX)) {
-                resolved.remove(key);
                 String path = key.substring(PREFIX.length());
                 Entry entry = inLog.get(path);
                 List<?> fields = (List<?>) Canonical.parse(edit.value());
                 if (entry == null || !fields.get(0).equals(Applier.stamp(entry))) {
-                    return;
+                    resolved.remove(key);
                 } else if (fields.size() == 1) {
                     resolved.remove(path);
                 } else {

@@ -30,6 +30,9 @@ final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
     private static final int MAX_NAMED = 10;
 
+    /** The {@link #stamp} of no entry. */
+    private static final String NO_VERSION = "0@0";
+
     private final StateFile file;
 
     /** Null until it is read. */
@@ -197,6 +200,13 @@ final class Applier {
         String prefix = scope.name() + "/";
         Map<String, Entry> shared = new HashMap<>(entries);
         shared.keySet().removeIf(path -> !path.startsWith(prefix));
+        if (scope.sharesWithdrawals()) {
+            shared.forEach((path, entry) -> {
+                if (AgreedEdits.isEdited(entries, path)) {
+                    followAgreedEdit(path, entry, scope.values().get(path.substring(prefix.length())));
+                }
+            });
+        }
         Map<String, Entry> own = new HashMap<>();
         Map<String, String> here = new HashMap<>();
         Set<String> applied = receipts().values().stream().map(Receipt::version).collect(Collectors.toSet());
@@ -208,6 +218,19 @@ final class Applier {
             }
         });
         return apply(scope, version, own, here::get);
+    }
+
+    /** Such an edit changes an entry's value but not its version. It makes the entry due again, unless this node has an edit of its own. */
+    private void followAgreedEdit(String path, Entry entry, String own) {
+        Receipt receipt = receipts().get(path);
+        long agreed = Canonical.digest(entry.value());
+        if (hasReceipt(path, entry) && receipt.applied != agreed) {
+            remember(
+                    path,
+                    Canonical.digest(own) == receipt.applied
+                            ? new Receipt(NO_VERSION, receipt.applied, receipt.original)
+                            : new Receipt(receipt.version, agreed, agreed));
+        }
     }
 
     private boolean attempt(

@@ -122,6 +122,7 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
                 .filter(change -> Companion.isCompanion(change.key()))
                 .forEach(change -> logKeys.put(
                         Companion.decode(change.key(), change.after()).key(), change.key()));
+        Map<String, Entry> resolved = AgreedEdits.resolve(log.entries());
         Map<String, String> restored = new HashMap<>();
         for (Change change : revision.changes()) {
             if (Companion.isCompanion(change.key())) {
@@ -137,12 +138,24 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
                             + " again; roll that back first");
                 }
             }
+            if (isEditedCredential(change, resolved)) {
+                throw new IllegalArgumentException(
+                        change.key() + " has been edited by hand since version " + version + "; set it instead");
+            }
             if (!tables.canRestore(logKey, located, revision)) {
                 throw new IllegalArgumentException("the table of " + change.key() + " has been deleted or replaced");
             }
             restored.put(here, change.before());
         }
         return commit(author, restored);
+    }
+
+    /** Whether a credential was removed or replaced outside the log after a change, on this node or on a majority. */
+    private boolean isEditedCredential(Change change, Map<String, Entry> resolved) {
+        ConfigScope scope = running(change.key());
+        return AgreedEdits.isEdited(resolved, change.key())
+                || (scope.sharesWithdrawals()
+                        && !Objects.equals(scope.values().get(keyOf(change.key())), change.after()));
     }
 
     /** Commits what has changed in some scopes since their values were taken, unless it has come from the cluster. */

@@ -3,6 +3,7 @@ package org.rmqtt.config.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the credentials of the log that were removed or replaced by hand on all nodes, and commits that as {@link AgreedEdits}. A node with
- * an empty data directory would otherwise get them from the log again. It also commits the withdrawals that a restored log has lost.
- * Confined to one thread.
+ * Finds the credentials of the log that were removed or replaced by hand on a majority of the nodes, and commits that as {@link
+ * AgreedEdits}. A node with an empty data directory would otherwise get them from the log again. It also commits the withdrawals that a
+ * restored log has lost. Confined to one thread.
  *
  * <p>A request lists the digests of entries, one per line. The response has a line for each: the digest of the node's own value if it has
  * edited that entry too, and otherwise a dash.
@@ -34,7 +35,7 @@ final class WithdrawalWatch {
     static final String SUBJECT = "rmqtt-config.edited";
 
     private static final Logger LOG = LoggerFactory.getLogger(WithdrawalWatch.class);
-    private static final String AUTHOR = "(files of all nodes)";
+    private static final String AUTHOR = "(files of most nodes)";
     private static final String NOT_EDITED = "-";
     private static final long PEER_TIMEOUT_SECONDS = 3;
     /** With the longest user names, this many fit into one revision. */
@@ -92,10 +93,11 @@ final class WithdrawalWatch {
                 .map(node -> network.ask(node, SUBJECT, request)
                         .toCompletableFuture()
                         .thenApply(answer -> new String(answer, UTF_8).lines().toList())
-                        .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                        .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .exceptionally(unreachable -> Collections.nCopies(asked.size(), NOT_EDITED)))
                 .toList();
         isInFlight = true;
-        // after a failure, such as an unreachable node, a later call asks again
+        // after a failure, such as a lost quorum, a later call asks again
         var unused = CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenComposeAsync(
                         all -> commit(
@@ -142,9 +144,13 @@ final class WithdrawalWatch {
         for (int i = 0; i < asked.size(); i++) {
             Edit edit = asked.get(i);
             int line = i;
-            List<String> digests =
-                    answers.stream().map(lines -> lines.get(line)).toList();
-            if (edit.equals(edits.get(edit.id())) && !digests.contains(NOT_EDITED)) {
+            List<String> digests = answers.stream()
+                    .map(lines -> lines.get(line))
+                    .filter(digest -> !digest.equals(NOT_EDITED))
+                    .toList();
+            // both counts include this node
+            boolean isMajority = 2 * (digests.size() + 1) > answers.size() + 1;
+            if (edit.equals(edits.get(edit.id())) && isMajority) {
                 changes.add(
                         digests.stream().allMatch(edit.digest()::equals)
                                 ? AgreedEdits.replacement(edit.path(), edit.entry(), edit.value())
@@ -158,7 +164,7 @@ final class WithdrawalWatch {
         long id = Canonical.digest(log.version() + " " + changes);
         return log.append(id, AUTHOR, changes)
                 .thenAccept(version -> LOG.info(
-                        "Committed {} keys that were removed or replaced by hand on all nodes, as version {}: {}",
+                        "Committed {} keys that were removed or replaced by hand on a majority of the nodes, as version {}: {}",
                         changes.size(),
                         version,
                         changes.stream().limit(MAX_NAMED).toList()));

@@ -73,10 +73,12 @@ final class RevocationNode implements ConfigScope, SettingsLog {
         revocations.tick();
     }
 
-    /** An earlier release knows no pending revocations. */
+    /** An earlier release knows neither pending revocations nor agreed edits. */
     void pollAfterRollback() {
         replicate();
-        new Applier(data).applyAll(this, version(), entries, new LocalKeys(List.of()));
+        Map<String, Entry> known = new HashMap<>(entries);
+        known.keySet().removeIf(path -> path.startsWith("edited/"));
+        new Applier(data).applyAll(this, version(), known, new LocalKeys(List.of()));
     }
 
     void grant(String name, String hash) {

@@ -1,6 +1,7 @@
 package org.rmqtt.config.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -11,10 +12,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.test.support.format.Stub;
 
-/** What was withdrawn by hand on all nodes does not return on a reinstalled one. */
+/** What was withdrawn by hand on a majority of the nodes does not return on a reinstalled one. */
 class WithdrawalWatchTest {
     private static final Map<String, String> ADDED = Map.of("pump", "p", "valve", "v");
 
@@ -91,13 +93,87 @@ class WithdrawalWatchTest {
     }
 
     @Test
-    void nothingIsCommittedWhileOneNodeHasTheUserOrIsUnreachable() {
-        nodes.subList(0, 2).forEach(node -> node.users.clear());
+    void theEditOfOneNodeIsNotCommittedEvenIfTheOthersAreUnreachable() {
+        nodes.get(0).users.clear();
         settle();
-        running = nodes.subList(0, 2);
+        running = nodes.subList(0, 1);
         settle();
 
         assertThat(install(Map.of()).users).isEqualTo(ADDED);
+    }
+
+    private void editTwoNodes() {
+        for (RevocationNode node : nodes.subList(0, 2)) {
+            node.users.remove("pump");
+            node.users.put("valve", "v2");
+        }
+    }
+
+    @Test
+    void aNodeThatWasDownOrIsReinstalledFollowsTheEditOfTheMajority() {
+        running = nodes.subList(0, 2);
+        editTwoNodes();
+        settle();
+        RevocationNode returned = nodes.get(2);
+        returned.restart();
+        returned.poll();
+
+        assertThat(returned.users).isEqualTo(Map.of("valve", "v2"));
+        assertThat(install(Map.of("valve", "v2")).users).isEqualTo(Map.of("valve", "v2"));
+        returned.pollAfterRollback();
+        assertThat(returned.users).isEqualTo(Map.of("valve", "v2"));
+    }
+
+    @Test
+    void aNodeThatWasReinstalledBeforeTheCommitFollowsToo() {
+        editTwoNodes();
+        nodes = List.of(nodes.get(0), nodes.get(1), install(Map.of("valve", "v2")));
+        running = nodes;
+        settle();
+
+        assertThat(nodes).map(node -> node.users).containsOnly(Map.of("valve", "v2"));
+        assertThat(cluster.log.version()).isEqualTo(ADDED.size() + 1);
+    }
+
+    @Test
+    void anEntryThatIsPutBackByHandStays() {
+        editTwoNodes();
+        settle();
+        nodes.forEach(node -> node.users.put("pump", "p"));
+        nodes.forEach(RevocationNode::restart);
+        settle();
+
+        assertThat(nodes).map(node -> node.users.get("pump")).containsOnly("p");
+    }
+
+    private static long rollBack(RevocationNode node, long version) {
+        ConfigScope settings = Stub.of(ConfigScope.class, Map.of("name", "settings", "values", Map.of()));
+        return new Revisions(node, () -> List.of(node, settings), () -> new LocalKeys(List.of()))
+                .rollBack("ada", version)
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void aRollbackUndoesNoEdit() {
+        RevocationNode first = nodes.get(0);
+        first.grant("pump", "p2");
+        long version = cluster.log.version();
+        settle();
+
+        first.users.remove("pump");
+        assertThatThrownBy(() -> rollBack(first, version)).hasMessageContaining("users/pump has been edited");
+
+        // the third node still has the version's value
+        nodes.get(1).users.put("pump", "by hand");
+        settle();
+        assertThatThrownBy(() -> rollBack(nodes.get(2), version)).hasMessageContaining("users/pump has been edited");
+
+        nodes.get(1).grant("pump", "p3");
+        settle();
+        rollBack(first, cluster.log.version());
+        settle();
+        assertThat(nodes).map(node -> node.users.get("pump")).containsOnly("by hand");
     }
 
     @Test
