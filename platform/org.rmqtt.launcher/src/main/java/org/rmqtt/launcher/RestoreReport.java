@@ -16,8 +16,8 @@ record RestoreReport(RestoreRequest request, Archive archive, NodeLayout target,
             """
             Access that was removed after the backup is granted again. Before clients connect, remove again any user,
             account or API token that was removed since, change again each password that was replaced since, repeat
-            later bans, and install the current CRL. Certificates that were issued since stay valid, but are not listed:
-            `rmqttd cert revoke --serial` revokes them.""";
+            later bans, and install the current CRL where it is missing. Certificates that were issued since stay valid.
+            If `rmqttd cert list` lacks one, `rmqttd cert revoke --serial` revokes it.""";
 
     void print(Collection<Path> asides, PrintStream out) throws IOException {
         String id = archive.nodeId();

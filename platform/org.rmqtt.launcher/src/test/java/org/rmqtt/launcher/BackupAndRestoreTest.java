@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.support.backup.Locks;
@@ -422,6 +424,34 @@ class BackupAndRestoreTest {
         write(file, JANUARY + key);
         run(IN_PLACE + " --force");
         assertThat(path(file)).hasContent(MARCH + key);
+    }
+
+    /** The CRLs revoke the serial numbers 1, 1 and 2, or 2 and 3. Another CA with the same name has signed the foreign one. */
+    @ParameterizedTest
+    @CsvSource({"none, one, one", "one, two, two", "two, one, two", "one, diverged, one", "one, foreign, one", "one, ca, one"})
+    void aCrlWithLaterRevocationsStays(String archived, String present, String expected) throws Exception {
+        List<String> files = List.of("old/crl.pem", "old/issued/.crl.pem");
+        write("old/ca.pem", pem("ca"));
+        for (String file : files) {
+            write(file, pem(archived));
+        }
+        run(BACKUP);
+        for (String file : files) {
+            write(file, pem(present));
+        }
+
+        String output = run(IN_PLACE + " --force");
+
+        for (String file : files) {
+            assertThat(path(file)).hasContent(pem(expected));
+            assertThat(output.contains(file + " has later revocations")).isEqualTo(expected.equals(present));
+        }
+    }
+
+    private static String pem(String name) throws IOException {
+        try (InputStream in = BackupAndRestoreTest.class.getResourceAsStream("crl/" + name + ".pem")) {
+            return new String(in.readAllBytes(), UTF_8);
+        }
     }
 
     @Test

@@ -370,11 +370,13 @@ class CertCommandTest {
         byte[] old = Files.readAllBytes(root.resolve("crl.pem"));
         cert(0, "revoke DIR pump");
         Files.write(root.resolve("crl.pem"), old);
+        assertThat(cert(0, "list DIR")).contains("lacks a revocation of pump");
 
         cert(0, "revoke DIR valve");
 
         assertThat(List.of(certificate("certs/pump.pem"), certificate("certs/valve.pem")))
                 .allMatch(Pem.readCrl(root.resolve("crl.pem"))::isRevoked);
+        assertThat(cert(0, "list DIR")).doesNotContain("Warning");
     }
 
     @Test

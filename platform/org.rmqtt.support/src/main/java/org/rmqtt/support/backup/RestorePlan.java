@@ -75,6 +75,7 @@ public final class RestorePlan {
         plan.planData();
         if (main != null) {
             plan.retainNewerCertificate(main);
+            plan.retainLaterRevocations(main);
         }
         if (foundsCluster) {
             Path state = target.dataDir()
@@ -200,12 +201,29 @@ public final class RestorePlan {
                 .normalize();
         ZipEntry entry = copies.get(file);
         if (entry != null && AcmeFile.isNewer(file, archive.read(entry))) {
-            copies.remove(file);
-            displaced.remove(file);
-            conflicts.remove(file);
-            notes.removeIf(note -> note.startsWith(file + " "));
-            notes.add(file + " has a newer ACME certificate than the archive, and stays");
+            retain(file, "has a newer ACME certificate than the archive, and stays");
         }
+    }
+
+    /** The archived CRL would readmit the devices that were revoked since. */
+    private void retainLaterRevocations(Path main) throws IOException {
+        Optional<byte[]> ca = archive.read(CrlFile.CA_ENTRY);
+        for (String name : CrlFile.NAMES) {
+            Path file = main.resolveSibling(name).normalize();
+            ZipEntry entry = copies.get(file);
+            if (entry != null && ca.isPresent() && CrlFile.revokesMore(file, archive.read(entry), ca.get())) {
+                retain(file, "has later revocations than the archive, and stays: those certificates remain revoked");
+            }
+        }
+    }
+
+    /** Cancels the planned replacement of a file. */
+    private void retain(Path file, String reason) {
+        copies.remove(file);
+        displaced.remove(file);
+        conflicts.remove(file);
+        notes.removeIf(note -> note.startsWith(file + " "));
+        notes.add(file + " " + reason);
     }
 
     private void planJars() throws IOException {

@@ -22,15 +22,24 @@ public final class CertList {
         String row = "%-" + width + "s  %-6s  %-7s  %-10s  %s%n";
         out.printf(row, "NAME", "KIND", "STATUS", "EXPIRES", "SERIAL");
         for (Issued each : all) {
-            boolean isRevoked = crls.stream().anyMatch(list -> list.isRevoked(each.certificate()));
             String validity = each.expiry().isBefore(Instant.now()) ? "expired" : "valid";
             out.printf(
                     row,
                     each.name(),
                     each.isDevice() ? "device" : "server",
-                    isRevoked ? "revoked" : validity,
+                    isRevoked(each, crls) ? "revoked" : validity,
                     LocalDate.ofInstant(each.expiry(), ZoneOffset.UTC),
                     each.serial());
         }
+        all.stream()
+                .filter(each -> isRevoked(each, crls) && !crls.get(0).isRevoked(each.certificate()))
+                .map(Issued::name)
+                .distinct()
+                .forEach(name -> out.println("Warning: " + root.resolve(CaDirectory.CRL)
+                        + " is outdated, and lacks a revocation of " + name + "; repeat that `rmqttd cert revoke`"));
+    }
+
+    private static boolean isRevoked(Issued issued, List<X509CRL> crls) {
+        return crls.stream().anyMatch(list -> list.isRevoked(issued.certificate()));
     }
 }
