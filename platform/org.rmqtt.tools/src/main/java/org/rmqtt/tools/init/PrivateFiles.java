@@ -10,6 +10,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -25,7 +26,7 @@ import java.util.Map;
 public record PrivateFiles(Path root) {
     static final Path SERVICE_DIRECTORY = Path.of("/etc/rmqtt");
 
-    /** Creates nothing if one of the files exists. */
+    /** Creates nothing if one of the files exists, or cannot be written. */
     public void create(Map<Path, String> files, List<Path> directories) throws IOException {
         for (Path file : files.keySet()) {
             if (Files.exists(file, NOFOLLOW_LINKS)) {
@@ -33,15 +34,34 @@ public record PrivateFiles(Path root) {
             }
         }
         List<Path> created = new ArrayList<>();
-        for (Map.Entry<Path, String> file : files.entrySet()) {
-            createDirectory(file.getKey().resolveSibling(".").normalize(), created);
-            created.add(Files.createFile(file.getKey(), mode("rw-------")));
-            Files.writeString(file.getKey(), file.getValue(), NOFOLLOW_LINKS);
-        }
-        for (Path directory : directories) {
-            createDirectory(directory, created);
+        try {
+            for (Map.Entry<Path, String> file : files.entrySet()) {
+                createDirectory(file.getKey().resolveSibling(".").normalize(), created);
+                created.add(Files.createFile(file.getKey(), mode("rw-------")));
+                write(file.getKey(), file.getValue());
+            }
+            for (Path directory : directories) {
+                createDirectory(directory, created);
+            }
+        } catch (IOException e) {
+            // an empty or partial file would make the repeated command fail
+            for (int i = created.size() - 1; i >= 0; i--) {
+                Files.deleteIfExists(created.get(i));
+            }
+            throw e;
         }
         handOver(created);
+    }
+
+    /** The JDK's message for a full disk names no file. */
+    private static void write(Path file, String text) throws IOException {
+        try {
+            Files.writeString(file, text, WRITE, TRUNCATE_EXISTING, SYNC, NOFOLLOW_LINKS);
+        } catch (FileSystemException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
     }
 
     /** Creates a file, or replaces it atomically and durably. An existing file keeps its mode and its owner. */
@@ -53,7 +73,7 @@ public record PrivateFiles(Path root) {
         Path target = file.toRealPath();
         Path fresh = target.resolveSibling(target.getFileName() + ".new");
         Files.copy(target, fresh, REPLACE_EXISTING, COPY_ATTRIBUTES);
-        Files.writeString(fresh, text, WRITE, TRUNCATE_EXISTING, SYNC, NOFOLLOW_LINKS);
+        write(fresh, text);
         Files.move(fresh, target, ATOMIC_MOVE);
         if (isPosix()) {
             try (FileChannel directory = FileChannel.open(target.resolveSibling("."))) {
