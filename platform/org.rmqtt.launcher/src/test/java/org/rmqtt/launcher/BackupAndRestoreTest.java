@@ -428,7 +428,14 @@ class BackupAndRestoreTest {
 
     /** The CRLs revoke the serial numbers 1, 1 and 2, or 2 and 3. Another CA with the same name has signed the foreign one. */
     @ParameterizedTest
-    @CsvSource({"none, one, one", "one, two, two", "two, one, two", "one, diverged, one", "one, foreign, one", "one, ca, one"})
+    @CsvSource({
+        "none, one, one",
+        "one, two, two",
+        "two, one, two",
+        "one, diverged, one",
+        "one, foreign, one",
+        "one, ca, one"
+    })
     void aCrlWithLaterRevocationsStays(String archived, String present, String expected) throws Exception {
         List<String> files = List.of("old/crl.pem", "old/issued/.crl.pem");
         write("old/ca.pem", pem("ca"));
