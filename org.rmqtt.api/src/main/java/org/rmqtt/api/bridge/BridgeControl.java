@@ -95,6 +95,14 @@ public interface BridgeControl {
         return "";
     }
 
+    /**
+     * Completes when it is not restarting after an edit. Until then it still has its {@link #view}, but neither its queue nor its dead
+     * letters.
+     */
+    default CompletionStage<Void> restarted() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** How it is now. */
     View view();
 

@@ -141,6 +141,13 @@ final class Bridge implements BridgeControl {
         return feed == null ? CompletableFuture.completedFuture(null) : feed.ready();
     }
 
+    /** Completes when its dead letters are open too. */
+    CompletionStage<Void> opened() {
+        return deadLetters == null
+                ? ready()
+                : ready().thenCompose(done -> deadLetters.store().feed().ready());
+    }
+
     private void flow(boolean flows) {
         if (feed != null) {
             feed.setPaused(!flows);
@@ -375,6 +382,10 @@ final class Bridge implements BridgeControl {
             thread.interrupt();
         }
         site.wake();
+    }
+
+    boolean isEnding() {
+        return isEnding;
     }
 
     void awaitEnd() {

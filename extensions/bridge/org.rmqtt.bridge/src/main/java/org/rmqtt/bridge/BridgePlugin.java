@@ -54,11 +54,12 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(4);
     private static final List<String> TIMEOUT_KEYS = List.of("timeout", "connect_timeout", "connection_timeout");
 
-    private record Running(Bridge bridge, ServiceRegistration<BridgeControl> registration) {}
+    private record Registered(BridgeHandle handle, ServiceRegistration<BridgeControl> registration) {}
 
     private final String name;
     private final KeySchema schema;
-    private final Map<String, Running> running = new ConcurrentHashMap<>();
+    private final Map<String, Bridge> running = new ConcurrentHashMap<>();
+    private final Map<String, Registered> registered = new ConcurrentHashMap<>();
 
     private final SynchronousBundleListener ending = BridgePlugin::onBundle;
     private BrokerRuntime runtime;
@@ -155,27 +156,47 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         wanted = enabled;
         if (replacer == null) {
             reconcile(context, Map.of());
+        } else {
+            markRestarting();
         }
     }
 
     /** Ends the bridges that are outdated. A bridge gets seconds to finish, so its successor is started by another thread. */
     private synchronized void reconcile(BundleContext context, Map<String, Meters> before) {
-        Map<String, Running> outdated =
-                end(site -> !wanted.containsKey(site.settings().text("name"))
-                        || !site.settings().equalsBut(wanted.get(site.settings().text("name")), Bridge.LIVE));
+        markRestarting();
+        Map<String, Bridge> outdated = end(this::isOutdated);
         if (outdated.isEmpty()) {
             replacer = null;
-            start(context, before);
+            try {
+                start(context, before);
+            } finally {
+                unregisterStopped();
+            }
             return;
         }
         Map<String, Meters> meters = new HashMap<>(before);
-        outdated.forEach((bridge, each) -> meters.put(bridge, each.bridge.site().meters()));
+        outdated.forEach((bridge, each) -> meters.put(bridge, each.site().meters()));
         replacer = new Thread(() -> replace(context, outdated, meters), name + "-replace");
         replacer.setDaemon(true);
         replacer.start();
     }
 
-    private void replace(BundleContext context, Map<String, Running> outdated, Map<String, Meters> meters) {
+    private boolean isOutdated(Site site) {
+        Table next = wanted.get(site.settings().text("name"));
+        return next == null || !site.settings().equalsBut(next, Bridge.LIVE);
+    }
+
+    private void markRestarting() {
+        registered.forEach((bridge, each) -> {
+            Table next = wanted.get(bridge);
+            Bridge current = running.get(bridge);
+            if (next != null && (current == null || current.isEnding() || isOutdated(current.site()))) {
+                each.handle.stopping(pauseKey(next));
+            }
+        });
+    }
+
+    private void replace(BundleContext context, Map<String, Bridge> outdated, Map<String, Meters> meters) {
         try {
             awaitEnd(outdated);
         } finally {
@@ -191,21 +212,41 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private void start(BundleContext context, Map<String, Meters> before) {
         wanted.forEach((bridge, settings) -> {
             if (running.containsKey(bridge)) {
-                Site site = running.get(bridge).bridge.site();
+                Site site = running.get(bridge).site();
                 site.change(settings);
                 site.wake();
             } else {
                 Bridge made = new Bridge(
                         this, context, runtime, settings, before.getOrDefault(bridge, new Meters(name + "/" + bridge)));
-                running.put(bridge, new Running(made, context.registerService(BridgeControl.class, made, null)));
+                running.put(bridge, made);
             }
+            register(context, bridge, running.get(bridge));
         });
         runtime.retireFeeds(name + "/");
         String names = wanted.isEmpty() ? "no bridge is enabled" : String.join(", ", wanted.keySet());
         CompletableFuture.allOf(running.values().stream()
-                        .map(each -> each.bridge.ready().toCompletableFuture())
+                        .map(each -> each.ready().toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenRun(() -> LOG.info("Applied the settings of {}: {}", name, names));
+    }
+
+    private void register(BundleContext context, String bridge, Bridge current) {
+        Registered known = registered.get(bridge);
+        if (known == null) {
+            BridgeHandle handle = new BridgeHandle(current);
+            registered.put(bridge, new Registered(handle, context.registerService(BridgeControl.class, handle, null)));
+        } else {
+            known.handle.started(current, current.opened());
+        }
+    }
+
+    private void unregisterStopped() {
+        registered.forEach((bridge, each) -> {
+            if (!running.containsKey(bridge) && registered.remove(bridge, each)) {
+                each.registration.unregister();
+                each.handle.removed();
+            }
+        });
     }
 
     /** The queues stay, and grow until the plug-in is back. */
@@ -227,6 +268,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             Thread.currentThread().interrupt();
         }
         awaitEnd(Map.copyOf(running));
+        unregisterStopped();
         stopped();
     }
 
@@ -235,7 +277,6 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         if (event.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID && event.getType() == BundleEvent.STOPPING) {
             List<Bridge> all = ALL.stream()
                     .flatMap(plugin -> plugin.running.values().stream())
-                    .map(Running::bridge)
                     .toList();
             ALL.clear();
             all.forEach(Bridge::end);
@@ -244,19 +285,16 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     }
 
     /** Tells bridges to end, and returns them. */
-    private Map<String, Running> end(Predicate<Site> which) {
-        Map<String, Running> ending = new HashMap<>(running);
-        ending.values().removeIf(each -> !which.test(each.bridge.site()));
-        ending.values().forEach(each -> each.bridge.end());
+    private Map<String, Bridge> end(Predicate<Site> which) {
+        Map<String, Bridge> ending = new HashMap<>(running);
+        ending.values().removeIf(each -> !which.test(each.site()));
+        ending.values().forEach(Bridge::end);
         return ending;
     }
 
-    private void awaitEnd(Map<String, Running> ending) {
+    private void awaitEnd(Map<String, Bridge> ending) {
         try {
-            for (Running each : ending.values()) {
-                each.bridge.awaitEnd();
-                each.registration.unregister();
-            }
+            ending.values().forEach(Bridge::awaitEnd);
         } finally {
             running.keySet().removeAll(ending.keySet());
         }
@@ -363,7 +401,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private Map<String, Long> sums(Function<BridgeControl.View, Map<String, Long>> figures) {
         String prefix = name.substring("rmqtt-".length()).replace('-', '.') + ".";
         Map<String, Long> sums = new TreeMap<>();
-        running.values().forEach(each -> figures.apply(each.bridge.view())
+        running.values().forEach(each -> figures.apply(each.view())
                 .forEach((figure, value) -> sums.merge(prefix + figure, value, Long::sum)));
         return sums;
     }

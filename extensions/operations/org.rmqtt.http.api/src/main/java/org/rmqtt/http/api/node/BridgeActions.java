@@ -46,6 +46,21 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
             case "bridge.pause.key" ->
                 CompletableFuture.completedFuture(
                         new JsonPrimitive(bridge.view().pauseKey()));
+            case "bridge.pause", "bridge.resume" -> setPaused(bridge, what.equals("bridge.pause"), with);
+            default -> bridge.restarted().thenCompose(done -> runStarted(bridge, what, with));
+        };
+    }
+
+    private CompletionStage<JsonElement> setPaused(BridgeControl bridge, boolean isPaused, JsonObject with) {
+        JsonObject config = new JsonObject();
+        config.addProperty(bridge.view().pauseKey(), isPaused);
+        JsonObject change = with.deepCopy();
+        change.add("config", config);
+        return plugins.run("plugin.set", change);
+    }
+
+    private CompletionStage<JsonElement> runStarted(BridgeControl bridge, String what, JsonObject with) {
+        return switch (what) {
             case "bridge.drop" -> bridge.dropQueue().thenApply(JsonPrimitive::new);
             case "bridge.skip" -> CompletableFuture.completedFuture(new JsonPrimitive(bridge.skip() ? 1 : 0));
             case "bridge.letters" ->
@@ -59,13 +74,7 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
             case "bridge.test" ->
                 bridge.test()
                         .handle((done, failure) -> new JsonPrimitive(failure == null ? "" : Failures.reason(failure)));
-            default -> {
-                JsonObject config = new JsonObject();
-                config.addProperty(bridge.view().pauseKey(), what.equals("bridge.pause"));
-                JsonObject change = with.deepCopy();
-                change.add("config", config);
-                yield plugins.run("plugin.set", change);
-            }
+            default -> throw new IllegalArgumentException("unknown query " + what);
         };
     }
 
