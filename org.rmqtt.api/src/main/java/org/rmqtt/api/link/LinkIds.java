@@ -18,7 +18,15 @@ public final class LinkIds {
 
     private static final Pattern FEED = Pattern.compile("\\$rmqtt/feed/\\d+/" + PLUGIN + "/");
 
+    /** A write stamp has up to 40 bytes. A message may also gain a packet identifier, an expiry interval and longer length fields. */
+    private static final int MAX_ADDED_BYTES = 64;
+
     private LinkIds() {}
+
+    /** The largest packet that a link may send to a listener, so that its own additions make no message too large. */
+    public static int maxPacketSize(int ofListener) {
+        return (int) Math.min(Integer.MAX_VALUE, (long) ofListener + MAX_ADDED_BYTES);
+    }
 
     /** Whether a mounted client id is that of a link's session or feed. */
     public static boolean isLink(String clientId) {

@@ -85,7 +85,7 @@ final class LinkLogin {
                         limits.maxTopicLevels(),
                         limits.maxSubscriptions(),
                         limits.maxTopicAliases(),
-                        limits.maxPacketSize()),
+                        LinkIds.maxPacketSize(limits.maxPacketSize())),
                 policy.expiry());
     }
 

@@ -1,6 +1,7 @@
 package org.rmqtt.transport.codec.decode;
 
 import io.netty.buffer.ByteBuf;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Connect;
@@ -20,7 +21,7 @@ public final class FrameDecoder {
     private final PacketReader in;
     private final InboundTopics topics;
     private final PublishDecoder publish;
-    private final int maxPacketSize;
+    private int maxPacketSize;
     private boolean isBridge;
     private CodecViolation violation;
     private int begunSize;
@@ -187,6 +188,11 @@ public final class FrameDecoder {
     private Connect connect(int header) {
         isBridge = (ConnectHeader.readLevel(in) & ConnectHeader.BRIDGE) != 0;
         checkFlags(PacketType.CONNECT, header & 0x0F);
-        return in.isV5() ? ConnectV5Decoder.decode(in) : ConnectV3Decoder.decode(in, isBridge);
+        Connect connect = in.isV5() ? ConnectV5Decoder.decode(in) : ConnectV3Decoder.decode(in, isBridge);
+        // the core refuses such a client id unless it is that of a granted link
+        if (connect.clientId().startsWith(LinkIds.PREFIX)) {
+            maxPacketSize = LinkIds.maxPacketSize(maxPacketSize);
+        }
+        return connect;
     }
 }
