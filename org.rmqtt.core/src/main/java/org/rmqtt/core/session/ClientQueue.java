@@ -8,6 +8,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
@@ -251,10 +252,15 @@ final class ClientQueue implements Iterable<Queued> {
         while (limitedSize() > Math.max(1, outbound.maxQueued())
                 && outbound.queuePolicy().mayTrim()
                 && !outbound.capacity().rejectsWhenFull()
-                && !outbound.session().rejectsPublishers()
+                && (!outbound.session().rejectsPublishers() || isLinkThatDrops())
                 && !outbound.session().slowsLinks()) {
             dropOldest();
         }
+    }
+
+    /** The marker that rejects publishers outlasts an edit of the link's policy, until its removal is committed. */
+    private boolean isLinkThatDrops() {
+        return outbound.session().kind().isSiteLink() && outbound.queuePolicy().whenFull() == WhenFull.DROP_OLDEST;
     }
 
     private void dropOldest() {

@@ -141,6 +141,21 @@ class LinkQueueTest extends ClusterScenario {
         expect(site, "m0", "m1", "m3");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aFullQueueIsTrimmedWhenItsPolicyBecomesDropOldest(int nodes) {
+        startOutage(nodes, grant(100, "a/#"));
+        send("a/x", 0, 5);
+        configure(limits("site", 2, WEEK, WhenFull.REJECT, "a/#"), "");
+        assertThat(queue(1).messages()).isEqualTo(5);
+
+        configure(grant(2, "a/#"), "");
+
+        assertThat(queue(1).messages()).isEqualTo(2);
+        connect(site, 1);
+        expect(site, "m3", "m4");
+    }
+
     @Test
     void aGrantWithoutAPolicyFollowsThatOfTheBroker() {
         startOutage(1, grant(2, "a/#"));
