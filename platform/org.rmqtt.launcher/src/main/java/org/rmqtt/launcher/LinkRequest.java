@@ -128,6 +128,7 @@ record LinkRequest(CommandLineOptions node, ParseResult arguments) implements To
                 save(siteFile(answer), partial, output);
                 out.println("Wrote " + output + ", which has the only copy of the secret. At the site, run:");
                 out.println("  rmqttd link join " + output.getFileName()
+                        + (arguments.hasMatchedOption("--replace") ? " --replace" : "")
                         + (node.configFile() == null ? "" : " -f SITE/rmqtt.toml"));
             }
             return exitCode;

@@ -140,6 +140,8 @@ class LinkSetupIT {
                     "Bearer " + find("token = \"(\\w+)\"", Files.readString(hq.file("plugins/rmqtt-http-api.toml"))));
             losesNoneOfSimultaneousGrants(hq, api);
             replacesOnlyTheSecret(hq, api, secret);
+            assertThat(rmqttd("link", "add", "plant", "--replace", "-f", "hq/rmqtt.toml"))
+                    .contains("rmqttd link join plant-link.toml --replace");
             assertThat(hub.output() + api.get("/audit").text())
                     .contains("add plant")
                     .doesNotContain(secret);
