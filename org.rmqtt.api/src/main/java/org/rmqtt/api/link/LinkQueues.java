@@ -30,9 +30,10 @@ public interface LinkQueues {
      *
      * @param clientId mounted
      * @param node the node that owns it
+     * @param isConnected whether the link is connected, to whatever node
      * @param queue present only on that node, unless the queue is being recovered. It includes the messages in flight
      */
-    record Status(String clientId, long node, Optional<Feed.Queue> queue) {}
+    record Status(String clientId, long node, boolean isConnected, Optional<Feed.Queue> queue) {}
 
     /**
      * Replaces what this node knows of the configuration; it stays in effect while the plug-in is stopped. The queue of any other grant accepts

@@ -35,7 +35,7 @@ import org.rmqtt.state.Command;
 public final class NodeLinkQueues implements LinkQueues {
     private static final long REVIEW_MILLIS = 1000;
 
-    private record Owned(String clientId, long node) {}
+    private record Owned(String clientId, long node, boolean isOnline) {}
 
     private final Feeds feeds;
     private final StateReader states;
@@ -147,7 +147,7 @@ public final class NodeLinkQueues implements LinkQueues {
                 .sorted(Comparator.comparing(ClientRecord::isOnline)
                         .thenComparingLong(ClientRecord::timeMillis)
                         .reversed())
-                .map(client -> new Owned(client.clientId(), client.owner().id()))
+                .map(client -> new Owned(client.clientId(), client.owner().id(), client.isOnline()))
                 .toList();
     }
 
@@ -170,6 +170,7 @@ public final class NodeLinkQueues implements LinkQueues {
             Function<Boolean, Optional<Status>> status = isHere -> Optional.of(new Status(
                     owned.clientId(),
                     owned.node(),
+                    owned.isOnline(),
                     Optional.ofNullable(isHere ? session : null)
                             .map(here -> here.outbound().feed().view())));
             return session == null

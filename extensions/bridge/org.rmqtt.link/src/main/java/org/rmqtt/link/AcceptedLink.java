@@ -30,11 +30,16 @@ final class AcceptedLink implements BridgeControl {
 
     private static final String NEVER_CONNECTED = "the other side has never connected, so nothing is queued for it";
 
+    /** The reason of a session that was not connected to this process. */
+    private static final String RESTORED = "unknown";
+
     private final LinkContext context;
     private final LinkTraffic traffic;
     private final RefusedFilters refused;
+    private final RefusedConnects refusedConnects;
     private final Deque<Announcer> announcers = new ArrayDeque<>();
     private volatile Table grant;
+    private volatile String standbyWarning = "";
 
     // guarded by this
     private State state = State.STANDBY;
@@ -44,8 +49,14 @@ final class AcceptedLink implements BridgeControl {
     private Feed.Queue queue = Feed.Queue.NONE;
     private long dropped;
 
-    AcceptedLink(LinkContext context, Table grant, LinkTraffic traffic, RefusedFilters refused) {
+    AcceptedLink(
+            LinkContext context,
+            Table grant,
+            LinkTraffic traffic,
+            RefusedFilters refused,
+            RefusedConnects refusedConnects) {
         this.refused = refused;
+        this.refusedConnects = refusedConnects;
         this.context = context;
         this.traffic = traffic;
         this.grant = grant;
@@ -103,19 +114,42 @@ final class AcceptedLink implements BridgeControl {
         } else {
             state = session.get().connected() ? State.CONNECTED : State.DOWN;
         }
-        if (status.isEmpty() != lastError.equals(NEVER_CONNECTED)) {
-            lastError = status.isEmpty() ? NEVER_CONNECTED : "";
-            lastErrorMillis = status.isEmpty() ? now : 0;
+        String name = grant.text("name");
+        if (grant.flag("paused")
+                || status.filter(LinkQueues.Status::isConnected).isPresent()) {
+            refusedConnects.forget(name);
+        }
+        String refusal = refusedConnects.last(name);
+        // the node that a site dials need not be the one that has its queue
+        standbyWarning = state == State.STANDBY && !refusal.isEmpty() ? "is down: " + refusal : "";
+        if (status.isEmpty()) {
+            setError(refusal.isEmpty() ? NEVER_CONNECTED : NEVER_CONNECTED + "; " + refusal, now);
+        } else if (state == State.DOWN) {
+            setError(refusal.isEmpty() ? disconnection(session.orElseThrow()) : refusal, now);
+        } else if (lastError.startsWith(NEVER_CONNECTED)) {
+            setError("", 0);
         }
         if (state == State.DOWN && before != State.DOWN) {
-            lastError = "the other side is not connected: "
-                    + Objects.requireNonNullElse(
-                            session.orElseThrow().disconnectedReason(), "this node has restarted or taken over");
             lastErrorMillis = now;
-            LOG.warn("Link {} is down, and its messages are queued: {}", grant.text("name"), lastError);
+            LOG.warn("Link {} is down, and its messages are queued: {}", name, lastError);
         } else if (state == State.CONNECTED && before != State.CONNECTED) {
-            LOG.info("Link {} from {} is connected", grant.text("name"), server);
+            LOG.info("Link {} from {} is connected", name, server);
         }
+    }
+
+    private void setError(String error, long millis) {
+        if (!error.equals(lastError)) {
+            lastError = error;
+            lastErrorMillis = millis;
+        }
+    }
+
+    private static String disconnection(ClientView session) {
+        String reason = Objects.requireNonNullElse(session.disconnectedReason(), RESTORED);
+        return "the other side is not connected: "
+                + (reason.equals(RESTORED) ? "it has not connected since this node started or took over" : reason)
+                + "; check the link at the site, which last connected from "
+                + session.client().connection().remote().getHostString();
     }
 
     void close(String reason) {
@@ -152,7 +186,7 @@ final class AcceptedLink implements BridgeControl {
     @Override
     public String warning() {
         String name = grant.text("name");
-        return Words.all(context.names().warning(name), refused.warning(name));
+        return Words.all(standbyWarning, context.names().warning(name), refused.warning(name));
     }
 
     @Override

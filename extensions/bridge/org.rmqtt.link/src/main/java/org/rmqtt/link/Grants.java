@@ -40,6 +40,9 @@ final class Grants {
     /** Its own registration, so that a flood of denials delays no other event. */
     private final ServiceRegistration<BrokerListener> denials;
 
+    private final RefusedConnects refusedConnects = new RefusedConnects(name -> byName.containsKey(name));
+    private final ServiceRegistration<BrokerListener> refusals;
+
     private String obstacle = "";
 
     Grants(LinkContext context, AccessControl access, BundleContext bundle) {
@@ -51,6 +54,10 @@ final class Grants {
                 BrokerListener.class,
                 refused,
                 FrameworkUtil.asDictionary(Map.of(BrokerListener.TYPES, "AccessDenied")));
+        this.refusals = bundle.registerService(
+                BrokerListener.class,
+                refusedConnects,
+                FrameworkUtil.asDictionary(Map.of(BrokerListener.TYPES, "ConnectRefused")));
     }
 
     /** Any thread. */
@@ -72,6 +79,7 @@ final class Grants {
                 removed.link.close(reasonOfRemoval);
                 removed.registration.unregister();
                 traffic.remove(name);
+                refusedConnects.forget(name);
             }
         }
         grants.forEach((name, grant) ->
@@ -79,7 +87,7 @@ final class Grants {
     }
 
     private Running start(Table grant) {
-        AcceptedLink link = new AcceptedLink(context, grant, trafficOf(grant), refused);
+        AcceptedLink link = new AcceptedLink(context, grant, trafficOf(grant), refused, refusedConnects);
         return new Running(link, bundle.registerService(BridgeControl.class, link, null));
     }
 
@@ -136,5 +144,6 @@ final class Grants {
     void close() {
         apply(Map.of(), "rmqtt-link has been stopped there");
         denials.unregister();
+        refusals.unregister();
     }
 }
