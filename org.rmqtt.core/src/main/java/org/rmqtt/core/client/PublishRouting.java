@@ -123,7 +123,10 @@ final class PublishRouting {
 
     /** Only for MQTT 5.0; other publishers wait. */
     void reject(Message message, QoS qos, int packetId, Rejection rejection, String detail) {
-        context.clientEvents().publishRejected(session, message, rejection);
+        // a link retries it, so it is not dropped
+        if (client.link() == null) {
+            context.clientEvents().publishRejected(session, message, rejection);
+        }
         sendRefusal(qos, packetId, ReasonCode.QUOTA_EXCEEDED, detail);
     }
 

@@ -471,8 +471,12 @@ final class Sending {
             throw new IOException("the server rejected a message: " + why);
         }
         if (!window.wasThrottled()) {
-            site.complain("the server throttles messages (" + why
-                    + "), and retries can reorder them; set max_publishes_per_second below its rate limit");
+            site.complain(
+                    handler == null
+                            ? "the server throttles messages (" + why
+                                    + "), and retries can reorder them; set max_publishes_per_second below its rate limit"
+                            : "the other side rejects messages (" + why
+                                    + "), and retries can reorder them; check its alarms");
         }
         if (throttled.add(flight)) {
             window.throttled(clock.getAsLong());
