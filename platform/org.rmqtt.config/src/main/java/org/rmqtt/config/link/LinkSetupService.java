@@ -23,6 +23,7 @@ public final class LinkSetupService implements LinkSetup {
     private final NodeProperties node;
     private final ClusterSettings cluster;
     private final @Nullable String main;
+    private final GrantBacklogs backlogs;
 
     /** Two requests would otherwise choose the same index for their tables. */
     private final Semaphore turn = new Semaphore(1, true);
@@ -32,13 +33,14 @@ public final class LinkSetupService implements LinkSetup {
         this.node = node;
         this.cluster = cluster;
         main = context.getProperty("rmqtt.config.file");
+        backlogs = new GrantBacklogs(context);
     }
 
     @Override
     public Granted add(String author, Request request) throws IOException {
         turn.acquireUninterruptibly();
         try {
-            return LinkRequests.add(new RunningNode(node, cluster, main, author), request);
+            return LinkRequests.add(new RunningNode(node, cluster, main, author, backlogs), request);
         } finally {
             turn.release();
         }
@@ -49,7 +51,7 @@ public final class LinkSetupService implements LinkSetup {
         turn.acquireUninterruptibly();
         try {
             return LinkRequests.execute(
-                    new RunningNode(node, cluster, main, "(shell)"), LinkCommand.decode(List.of(words)));
+                    new RunningNode(node, cluster, main, "(shell)", backlogs), LinkCommand.decode(List.of(words)));
         } finally {
             turn.release();
         }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,8 @@ import org.rmqtt.support.link.LinkStore;
  *
  * @param main the path of {@code rmqtt.toml}
  */
-record RunningNode(NodeProperties node, ClusterSettings cluster, @Nullable String main, String author)
+record RunningNode(
+        NodeProperties node, ClusterSettings cluster, @Nullable String main, String author, GrantBacklogs backlogs)
         implements LinkStore {
     private static final long TIMEOUT_SECONDS = 60;
 
@@ -95,6 +97,11 @@ record RunningNode(NodeProperties node, ClusterSettings cluster, @Nullable Strin
             warnings.add("this node has not applied version " + version + " yet: " + e.getMessage());
         }
         return "version " + version + " of the cluster configuration";
+    }
+
+    @Override
+    public Optional<String> backlog(String plugin, String grant) {
+        return backlogs.of(grant);
     }
 
     private boolean listsCluster() {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -72,6 +73,14 @@ final class StoppedNode implements LinkStore {
                     + " changes to the other nodes. On a running node, this command changes all nodes");
         }
         return place;
+    }
+
+    /** A node without the plug-in has had no grant. */
+    @Override
+    public Optional<String> backlog(String plugin, String grant) {
+        return started().contains(plugin)
+                ? Optional.of("a stopped node cannot tell whether there is one")
+                : Optional.empty();
     }
 
     private Set<String> started() {

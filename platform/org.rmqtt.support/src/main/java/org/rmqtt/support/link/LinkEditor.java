@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -82,6 +83,10 @@ final class LinkEditor {
         keys.values().removeIf(value -> value.equals(List.of()));
         keys.remove("prefix", "");
         keys.forEach((key, value) -> requireValid(GRANTS, key, value));
+        boolean isNew = named(store.properties().getOrDefault(PID, Map.of()), GRANTS, request.name())
+                .findAny()
+                .isEmpty();
+        Optional<String> backlog = isNew ? store.backlog(LinkIds.PLUGIN, request.name()) : Optional.empty();
         Map<String, Object> grant = new LinkedHashMap<>();
         String place = store.change(
                 LinkIds.PLUGIN,
@@ -106,6 +111,9 @@ final class LinkEditor {
                     return entry.changes(keys);
                 },
                 warnings);
+        backlog.ifPresent(queue -> warnings.add("the site will receive the queue of any removed grant named "
+                + request.name() + ": " + queue + ". If that was another site's, purge it before this one"
+                + " joins, with DELETE /api/v1/bridges/" + LinkIds.PLUGIN + "/" + request.name() + "/queue"));
         List<String> in = filters(grant.getOrDefault("in", List.of()));
         List<String> out = filters(grant.getOrDefault("out", List.of()));
         summary.add("Granted the link " + request.name() + " in " + place);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The configuration that links are set up in. Calls block. */
@@ -33,6 +34,11 @@ public interface LinkStore {
     default String remove(String plugin, String name, UnaryOperator<Map<String, Object>> edit, List<String> warnings)
             throws IOException {
         return change(plugin, edit, warnings);
+    }
+
+    /** Describes the queue with a grant's name, as in "it has 5 messages"; empty if it is known to have none. */
+    default Optional<String> backlog(String plugin, String grant) {
+        return Optional.empty();
     }
 
     /** Starts a plug-in, now and after each restart. */
