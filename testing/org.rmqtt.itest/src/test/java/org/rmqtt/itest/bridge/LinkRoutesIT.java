@@ -16,12 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.bench.cluster.LinkProxy;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.test.support.Await;
 
 /** An operator uses the routes under {@code /bridges} on both sides of a link that is down. */
 @Tag("long")
 class LinkRoutesIT {
 
     private static final String PATH = "/bridges/rmqtt-link/plant";
+    private static final int MAX_PACKET_SIZE = 10_000;
 
     @Test
     void theRoutesWorkOnBothSidesDuringAnOutage(@TempDir Path directory) throws Exception {
@@ -63,6 +65,100 @@ class LinkRoutesIT {
                 Bridged.await(side.api, PATH + "/queue", answer -> answer.status() == 404);
             }
         }
+    }
+
+    @Test
+    void editsRefusalsAndAReusedNameAreReported(@TempDir Path directory) throws Exception {
+        try (LinkProxy proxy = new LinkProxy(Duration.ZERO);
+                Bridged hub = new Bridged(directory.resolve("hub"));
+                Bridged site = new Bridged(directory.resolve("site"))) {
+            hub.builder()
+                    .key("listener.tcp.external.max_packet_size", Integer.toString(MAX_PACKET_SIZE))
+                    .key("listener.tcp.external.max_mqueue_len", "2")
+                    .key("mqtt.mqueue_when_full", "'reject'")
+                    .plugin("rmqtt-retainer", "")
+                    .plugin(PLUGIN, grant("plant", "'up/#'", "'down/#'") + "linger = '0'\n");
+            hub.start();
+            site.builder()
+                    .plugin("rmqtt-retainer", "")
+                    .plugin(PLUGIN, link("plant", proxy.open(hub.port()), "'down/#'", "'up/#'"));
+            site.start();
+            try (Peer office = Peer.of(5, "office").connect(hub.port());
+                    Peer machine = Peer.of(5, "machine").connect(site.port())) {
+                office.subscribe("up/large", 1);
+                machine.subscribe("down/#", 1);
+                awaitRoute(hub.api, "plant", "down/x", true);
+                awaitRoute(site.api, "plant", "up/large", true);
+
+                theLargestRetainedMessageCrosses(office, machine);
+                aRejectedMessageIsNotDropped(hub, site, machine);
+                theHubNamesTheLastRefusal(hub, site);
+                proxy.mode(LinkProxy.Mode.CUT, 0);
+                aRestartingLinkHasItsRoutes(site, machine);
+                aReusedNameIsWarnedAbout(hub, office);
+            }
+        }
+    }
+
+    private static void theLargestRetainedMessageCrosses(Peer office, Peer machine) throws Exception {
+        // the fixed header, the topic, the packet identifier and the length of the properties
+        String payload = "x".repeat(MAX_PACKET_SIZE - 3 - 10 - 2 - 1);
+        assertThat(office.publish("to/other", 1, payload)).isLessThan(0x80);
+
+        machine.retain("up/large", 1, payload);
+
+        assertThat(office.take().text()).isEqualTo(payload);
+    }
+
+    private static void aRejectedMessageIsNotDropped(Bridged hub, Bridged site, Peer machine) throws Exception {
+        try (Peer reader = Peer.of(5, "reader").resume().connect(hub.port())) {
+            reader.subscribe("up/x", 1);
+            reader.disconnect();
+        }
+        awaitRoute(site.api, "plant", "up/x", true);
+        Await.until("the hub rejects a message", () -> {
+            machine.publish("up/x", 1, "retried");
+            return site.process.output().contains("a queue for this topic is full");
+        });
+
+        assertThat(site.process.output()).doesNotContain("max_publishes_per_second");
+        assertThat(call(hub, "GET", "/sessions/drops", null, 200)).doesNotContain("$link/plant");
+    }
+
+    private static void theHubNamesTheLastRefusal(Bridged hub, Bridged site) throws Exception {
+        call(site, "PUT", PATH, "{\"username\": \"other\"}", 200);
+
+        await(hub.api, "plant", row -> row.get("last_error")
+                .getAsString()
+                .contains("from 127.0.0.1, was refused: rmqtt-link has no grant"));
+    }
+
+    private static void aRestartingLinkHasItsRoutes(Bridged site, Peer machine) throws Exception {
+        for (int limit = 5000; limit < 5010; limit++) {
+            call(site, "PUT", PATH, "{\"queue.max_messages\": " + limit + "}", 200);
+            call(site, "GET", PATH, null, 200);
+            call(site, "PUT", PATH + (limit % 2 == 0 ? "/resume" : "/pause"), null, 200);
+        }
+        await(site.api, "plant", "state", "paused");
+
+        machine.publish("up/x", 1, "purged");
+        call(site, "PUT", PATH, "{\"queue.max_messages\": 6000}", 200);
+        assertThat(site.api
+                        .call("DELETE", PATH + "/queue", null)
+                        .object()
+                        .get("dropped")
+                        .getAsLong())
+                .isPositive();
+    }
+
+    private static void aReusedNameIsWarnedAbout(Bridged hub, Peer office) throws Exception {
+        office.publish("down/x", 1, "one");
+        office.publish("down/x", 1, "two");
+        call(hub, "DELETE", PATH, null, 200);
+        String request = "{\"name\":\"plant\",\"out\":[\"down/#\"],\"server\":\"tcp://hq:1883\",\"replace\":true}";
+
+        assertThat(call(hub, "POST", "/links", request, 200)).contains("it has 2 messages", PATH + "/queue");
+        assertThat(call(hub, "POST", "/links", request, 200)).doesNotContain("removed grant");
     }
 
     private static void operate(Bridged side, Peer publisher, String root) throws Exception {
