@@ -119,6 +119,7 @@ class CommandCoverageIT {
         run("cert renew", "pki edge" + options, 0, "valid for edge, mqtt");
         run("cert renew", "pki server --new-key", 0, "Its key is");
         run("cert revoke", "pki edge" + key, 0, "Revoked edge");
+        run("cert revoke", "pki 0A1B --serial" + key, 0, "Revoked");
         run("cert list", "pki", 0, "revoked");
         run("cert listen", "pki --addr 127.0.0.1:8884" + key, 0, "listener.tls.devices");
     }
