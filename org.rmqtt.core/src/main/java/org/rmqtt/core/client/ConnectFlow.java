@@ -718,6 +718,8 @@ final class ConnectFlow {
         if (refusal != SessionClaim.LOG_UNAVAILABLE
                 && refusal != SessionClaim.LEFT_BEHIND
                 && check.refusal() == null
+                // a paused or refused link has its own alarm, and says nothing about other clients
+                && linkLogin == null
                 && !connection.info().isInner()) {
             contexts.admissions().refused(refusal, client.context().env().nanoTime());
         }

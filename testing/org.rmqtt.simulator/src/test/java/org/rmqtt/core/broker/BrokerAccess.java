@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
@@ -43,6 +44,26 @@ public final class BrokerAccess {
                 return LINGER;
             }
         });
+    }
+
+    /** Registers a link plug-in whose grants are all paused. */
+    public static void pauseLinks(Broker broker) {
+        broker.hooks().append(new LinkGate() {
+            @Override
+            public Optional<AuthDecision.Deny> refusal(ClientInfo client) {
+                return Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, "the link is paused"));
+            }
+
+            @Override
+            public ClientLimits limits(ClientInfo client) {
+                return ClientLimits.NONE;
+            }
+        });
+    }
+
+    /** Whether the alarm {@code listeners} says that every CONNECT is refused. */
+    public static boolean refusesAllClients(Broker broker) {
+        return broker.gate().admissions().outage(broker.env().nanoTime()).isPresent();
     }
 
     /** The other nodes that are up and do not respond. */
