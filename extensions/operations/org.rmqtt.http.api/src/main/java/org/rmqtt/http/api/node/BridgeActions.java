@@ -79,7 +79,7 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
     }
 
     public static ApiException missing(String plugin, String name) {
-        return ApiException.missing("unknown bridge " + name + " in " + plugin);
+        return ApiException.missing("unknown bridge " + name + " in " + plugin + ", or it is disabled");
     }
 
     private JsonObject show(BridgeControl.View view) {
