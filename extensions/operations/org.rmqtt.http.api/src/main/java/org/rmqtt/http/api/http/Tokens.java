@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -32,6 +33,8 @@ public final class Tokens {
     /** For so long a node that was away learns that a token has been revoked. */
     private static final long REMEMBERED_MILLIS = TimeUnit.DAYS.toMillis(365);
 
+    private static final int MAX_REPLACED = 1000;
+
     private static final String NONE = hash("");
     /** In the place of a hash: it requires authentication, but no secret matches it. */
     private static final String LOCKED = "0".repeat(NONE.length());
@@ -56,20 +59,34 @@ public final class Tokens {
      *
      * @param main the main token as it was last set through the API, {@link #LOCKED} after a later edit, or null
      * @param replaced what the configuration had when the API set it; any other value there counts
+     * @param replacedEarlier the values of the configuration that the API has replaced before that, the oldest first
      * @param standalone whether the node has had {@code main} without a Raft log
      * @param applied the log's main token that this node has applied last, or null
      */
-    private record Stored(String main, String replaced, boolean standalone, CommittedMain applied, List<Token> tokens) {
+    private record Stored(
+            String main,
+            String replaced,
+            List<String> replacedEarlier,
+            boolean standalone,
+            CommittedMain applied,
+            List<Token> tokens) {
         Stored {
+            replacedEarlier = replacedEarlier == null ? List.of() : List.copyOf(replacedEarlier);
             tokens = List.copyOf(tokens);
         }
 
         Stored withMain(String newMain, String newReplaced) {
-            return new Stored(newMain, newReplaced, false, applied, tokens);
+            List<String> earlier = new ArrayList<>(replacedEarlier);
+            if (replaced != null && !replaced.equals(main) && !replaced.equals(NONE)) {
+                earlier.add(replaced);
+            }
+            earlier.removeIf(hash -> hash.equals(newMain) || hash.equals(newReplaced));
+            List<String> latest = earlier.subList(Math.max(0, earlier.size() - MAX_REPLACED), earlier.size());
+            return new Stored(newMain, newReplaced, latest, false, applied, tokens);
         }
 
         Stored withApplied(CommittedMain newApplied) {
-            return new Stored(main, replaced, false, newApplied, tokens);
+            return new Stored(main, replaced, replacedEarlier, false, newApplied, tokens);
         }
     }
 
@@ -78,7 +95,7 @@ public final class Tokens {
     /** The tokens in the Raft log, revoked ones included. */
     private List<Token> committed = List.of();
 
-    private volatile Stored stored = new Stored(null, null, false, null, List.of());
+    private volatile Stored stored = new Stored(null, null, List.of(), false, null, List.of());
     private volatile String configured;
 
     /** Fails if the file is damaged: going on without it might open the API. */
@@ -175,7 +192,8 @@ public final class Tokens {
     /** Records in memory that the node runs without a Raft log. */
     public synchronized void markStandalone() {
         if (stored.main != null) {
-            stored = new Stored(stored.main, stored.replaced, true, stored.applied, stored.tokens);
+            stored = new Stored(
+                    stored.main, stored.replaced, stored.replacedEarlier, true, stored.applied, stored.tokens);
         }
     }
 
@@ -192,7 +210,11 @@ public final class Tokens {
     /** The hash of the main token. */
     public String main() {
         Stored now = stored;
-        return configured.equals(now.replaced) ? now.main : configured;
+        String own = configured;
+        if (own.equals(now.replaced)) {
+            return now.main;
+        }
+        return now.replacedEarlier.contains(own) ? LOCKED : own;
     }
 
     public boolean areRequired() {
@@ -301,7 +323,13 @@ public final class Tokens {
                     && (token.ends != 0 && token.ends <= now
                             || token.revoked != 0 && now - token.revoked > REMEMBERED_MILLIS);
         });
-        return new Stored(stored.main, stored.replaced, stored.standalone, stored.applied, List.copyOf(known.values()));
+        return new Stored(
+                stored.main,
+                stored.replaced,
+                stored.replacedEarlier,
+                stored.standalone,
+                stored.applied,
+                List.copyOf(known.values()));
     }
 
     private static Map<String, Token> byHash(Stream<Token> tokens) {

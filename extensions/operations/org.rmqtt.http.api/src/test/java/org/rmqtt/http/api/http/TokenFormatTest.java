@@ -14,7 +14,9 @@ import org.rmqtt.test.support.format.Sample;
 class TokenFormatTest {
     @FormatSample(file = "tokens-audit-log-and-alarms/tokens.txt", writers = Tokens.class)
     void tokens(Sample sample, @TempDir Path data) throws IOException {
-        Tokens tokens = new Tokens(data.resolve("tokens"), "configured", () -> 1000);
+        Tokens tokens = new Tokens(data.resolve("tokens"), "earlier", () -> 1000);
+        tokens.replaceMain("earlier replacement");
+        tokens.configure("configured");
         tokens.applyCommittedMain(new Tokens.CommittedMain(7, Tokens.hash("committed")));
         tokens.replaceMain("replacement");
         tokens.markStandalone();

@@ -88,6 +88,22 @@ class TokensTest {
     }
 
     @Test
+    void noMainTokenThatTheApiHasEverReplacedReturnsWithItsLine() {
+        Tokens tokens = open("a", "first");
+        tokens.replaceMain("api");
+        tokens.configure("second");
+        tokens.replaceMain("api again");
+        tokens.configure("first");
+
+        for (Tokens each : List.of(tokens, open("a", "first"))) {
+            assertThat(each.caller("first")).isEmpty();
+            assertThat(each.isLocked()).isTrue();
+        }
+        tokens.replaceMain("first");
+        assertThat(tokens.caller("first")).isPresent();
+    }
+
+    @Test
     void aMainTokenThatTheApiHasSetAgainMayReturnToTheFile() {
         Tokens tokens = open("a", "file");
         List.of("api", "file").forEach(tokens::replaceMain);
