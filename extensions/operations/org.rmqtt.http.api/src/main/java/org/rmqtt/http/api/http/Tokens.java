@@ -211,7 +211,8 @@ public final class Tokens {
     public String main() {
         Stored now = stored;
         String own = configured;
-        if (own.equals(now.replaced)) {
+        boolean outlastsItsLine = own.equals(NONE) && now.main != null && !now.main.equals(LOCKED);
+        if (own.equals(now.replaced) || outlastsItsLine) {
             return now.main;
         }
         return now.replacedEarlier.contains(own) ? LOCKED : own;

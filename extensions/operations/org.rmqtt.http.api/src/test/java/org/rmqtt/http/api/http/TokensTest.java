@@ -74,6 +74,20 @@ class TokensTest {
     }
 
     @Test
+    void aMainTokenFromTheApiDoesNotDependOnTheLineThatItReplaced() {
+        Tokens tokens = open("a", "file");
+        tokens.replaceMain("api");
+        tokens.configure("");
+
+        assertThat(List.of(tokens, open("a", "")))
+                .allMatch(each -> each.caller("api").isPresent() && each.areRequired());
+        tokens.replaceMain("");
+        tokens.configure("file");
+        assertThat(List.of("api", "file"))
+                .allMatch(secret -> tokens.caller(secret).isEmpty());
+    }
+
+    @Test
     void aMainTokenFromTheFileEndsWithItsLine() {
         Tokens tokens = open("a", "file");
         tokens.replaceMain("api");
