@@ -26,12 +26,6 @@ public interface Journal {
          * @param number the number that {@link #append} gave for it
          */
         void visit(long number, byte[] record);
-
-        /**
-         * Precedes the first record if the journal was restored from a backup. Once the drops that the visitor makes during {@link #visit}
-         * are on stable storage, no later recovery calls this.
-         */
-        default void onRestored() {}
     }
 
     /**

@@ -54,6 +54,9 @@ final class PublishFlow {
     private final PersistenceTracker persistence;
     private final boolean v5;
 
+    /** The QoS 2 exchanges that earlier connections left open. The send quota starts anew with each connection (MQTT 5.0 section 4.9). */
+    private final int inheritedExchanges;
+
     /** Null unless messages from a link may arrive here. */
     private final LinkInflow inflow;
 
@@ -87,6 +90,7 @@ final class PublishFlow {
         this.routing = new PublishRouting(client);
         this.persistence = context.delivery().persistence();
         this.v5 = client.isV5();
+        this.inheritedExchanges = session.unreleased().size();
         this.inflow = client.link() != null || connection.info().isInner() ? new LinkInflow(client) : null;
         this.row = newRow();
     }
@@ -114,6 +118,10 @@ final class PublishFlow {
             return;
         }
         if (packet.qos() == QoS.EXACTLY_ONCE) {
+            if (received().arrive(packet.packetId(), packet.topic(), packet.payload())) {
+                session.unreleased().remove(packet.packetId());
+                received().release(packet.packetId());
+            }
             if (session.unreleased().contains(packet.packetId())) {
                 context.counters().add(Counter.PUBLISH_DUPLICATE);
                 long number = received().numberToOffer(packet.packetId());
@@ -125,7 +133,7 @@ final class PublishFlow {
                 }
                 return;
             }
-            if (v5 && session.unreleased().size() >= policy.delivery().maxInflight()) {
+            if (v5 && session.unreleased().size() >= policy.delivery().maxInflight() + inheritedExchanges) {
                 client.violation(
                         ReasonCode.RECEIVE_MAXIMUM_EXCEEDED,
                         "more than " + policy.delivery().maxInflight() + " QoS 2 messages in flight [MQTT5-3.3.4-9]");

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.CRC32C;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.SharedPick;
@@ -23,9 +24,17 @@ public final class ReceivedPublishes {
     private final Inbox inbox;
     private final Map<Integer, Received> received = new HashMap<>(2);
 
+    /** The latest PUBLISH, which has no record until it is accepted. */
+    private int arrivedPacketId;
+
+    private long arrivedFingerprint;
+
     private static final class Received {
         /** 0 if the message must not be routed again. */
         long number;
+
+        /** Of the topic and payload as published; 0 if it is unknown. */
+        long fingerprint;
 
         long record;
         List<SharedPick> picks = List.of();
@@ -41,6 +50,7 @@ public final class ReceivedPublishes {
     void restore(long record, KeptReceivedProto proto) {
         Received known = new Received();
         known.number = proto.getNumber();
+        known.fingerprint = proto.getFingerprint();
         known.picks = proto.getPicksList().stream()
                 .map(pick -> new SharedPick(pick.getFilter(), pick.getClientId()))
                 .toList();
@@ -51,6 +61,24 @@ public final class ReceivedPublishes {
     /** The packet identifiers. */
     public Set<Integer> packetIds() {
         return received.keySet();
+    }
+
+    /**
+     * Notes a PUBLISH before any plug-in has changed it.
+     *
+     * @return whether its packet identifier is still held for another message. The client has then completed that exchange after the backup
+     *     from which this node was restored, or has lost its own state
+     */
+    public boolean arrive(int packetId, String topic, byte[] payload) {
+        if (!inbox.isPersistent()) {
+            return false;
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(payload);
+        arrivedPacketId = packetId;
+        arrivedFingerprint = ((long) topic.hashCode() << Integer.SIZE) | checksum.getValue();
+        Received known = received.get(packetId);
+        return known != null && known.fingerprint != 0 && known.fingerprint != arrivedFingerprint;
     }
 
     /**
@@ -78,16 +106,23 @@ public final class ReceivedPublishes {
     private void write(int packetId, Received known) {
         Received before = received.put(packetId, known);
         long replaced = before == null ? 0 : before.record;
-        known.record = inbox.log().append(record(packetId, known.number, known.picks));
+        if (before != null) {
+            known.fingerprint = before.fingerprint;
+        } else if (packetId == arrivedPacketId) {
+            known.fingerprint = arrivedFingerprint;
+        }
+        known.record = inbox.log().append(record(packetId, known.number, known.fingerprint, known.picks));
         inbox.log().drop(replaced);
     }
 
-    private static JournalRecord record(int packetId, long number, List<SharedPick> picks) {
+    private static JournalRecord record(int packetId, long number, long fingerprint, List<SharedPick> picks) {
         if (picks.isEmpty()) {
-            return () -> WireEntries.received(packetId, number);
+            return () -> WireEntries.received(packetId, number, fingerprint);
         }
-        KeptReceivedProto.Builder proto =
-                KeptReceivedProto.newBuilder().setPacketId(packetId).setNumber(number);
+        KeptReceivedProto.Builder proto = KeptReceivedProto.newBuilder()
+                .setPacketId(packetId)
+                .setNumber(number)
+                .setFingerprint(fingerprint);
         picks.forEach(pick -> proto.addPicks(
                 KeptPickProto.newBuilder().setFilter(pick.filter()).setClientId(pick.clientId())));
         return RawRecord.of(KeptProto.newBuilder().setReceived(proto));

@@ -112,11 +112,6 @@ public final class JournalAttachment implements Journal {
             }
 
             @Override
-            public void onRestored() {
-                visitor.onRestored();
-            }
-
-            @Override
             public Function<byte[], Optional<byte[]>> summarizer() {
                 return visitor instanceof SummaryVisitor summaries ? summaries.summarizer() : any -> Optional.empty();
             }

@@ -47,7 +47,6 @@ final class JournalScan {
     private final class Reader implements SummaryVisitor {
         private final RecordPipeline pipeline;
         private final StoreSize.Scan size;
-        private boolean isRestored;
 
         Reader(RecordPipeline pipeline, StoreSize.Scan size) {
             this.pipeline = pipeline;
@@ -60,17 +59,9 @@ final class JournalScan {
         }
 
         @Override
-        public void onRestored() {
-            isRestored = true;
-        }
-
-        @Override
         public void visit(long number, byte[] bytes) {
             KeptProto record = parse(number, bytes);
-            if (record != null && isRestored && isUnreleasedPacketId(number, record)) {
-                // the publisher has completed that exchange since the backup, and uses the identifier for new messages
-                journal.drop(number);
-            } else if (record != null) {
+            if (record != null) {
                 pipeline.add(() -> takeIfItFits(number, record, part -> part.take(number, record)), bytes.length);
             }
         }
@@ -92,12 +83,6 @@ final class JournalScan {
                 parts.forEach(part -> part.beginScan(new JournalAttachment(env, journal)));
             }
         }
-    }
-
-    private static boolean isUnreleasedPacketId(long number, KeptProto record) {
-        KeptProto content =
-                record.hasCopy() ? parse(number, record.getCopy().getRecord().toByteArray()) : record;
-        return content != null && content.hasReceived();
     }
 
     /** Reads records of a journal that is open. */

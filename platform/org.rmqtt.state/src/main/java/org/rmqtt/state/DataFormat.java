@@ -23,7 +23,7 @@ public enum DataFormat {
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "3e48f80f", "broadcast.proto"),
     CONSOLE_PASSWORD(BrokerState.FIRST_LEVEL),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL),
-    JOURNAL_RECORDS(BrokerState.KEEPS_INBOXES, "646ec367", "kept.proto", "stored.proto"),
+    JOURNAL_RECORDS(BrokerState.KEEPS_INBOXES, "bcec7fe3", "kept.proto", "stored.proto"),
     JOURNAL_FILES(BrokerState.KEEPS_INBOXES),
     STORE_EXPORT(BrokerState.KEEPS_INBOXES),
     BRIDGE_QUEUES(BrokerState.KEEPS_INBOXES),

@@ -123,9 +123,11 @@ class BackupIT {
                 Peer away = Peer.of(4, "away").notClean().connect(broker.port())) {
             away.subscribe("t", 1);
             away.publish("t", 1, "queued");
+            away.subscribe("after", 2);
             try (Peer meter = Peer.of(4, "meter").notClean().connect(broker.port())) {
                 meter.subscribe("unused", 1);
-                beginExchange(meter, "before");
+                beginExchange(meter, 8, "after", "open");
+                beginExchange(meter, 9, "after", "completed");
             }
             String operator = api(broker)
                     .post("/tokens", "{\"name\":\"night-shift\",\"scope\":\"operate\",\"duration\":\"forever\"}")
@@ -154,28 +156,29 @@ class BackupIT {
         try (BrokerProcess broker = start("new");
                 Peer back = Peer.of(4, "away").notClean().connect(broker.port())) {
             assertThat(back.take().text()).isEqualTo("queued");
-            assertAnOpenExchangeHasEnded(broker, back);
+            assertOnlyNewMessagesAreDelivered(broker, back);
             assertThat(api(broker).get("/bans").text()).contains("mallory");
             assertThat(api(broker).get("/tokens").text()).contains("night-shift");
             assertThat(api(broker).get("/accounts").text()).contains("ada");
         }
     }
 
-    /** Publishes with QoS 2 and always the same packet identifier, and sends no PUBREL. */
-    private static void beginExchange(Peer publisher, String topic) throws IOException {
-        publisher.sendPublish(4, topic, 9, Props.none(), "new");
-        publisher.awaitAck(5, 9);
+    /** Publishes with QoS 2, and sends no PUBREL. */
+    private static void beginExchange(Peer publisher, int packetId, String topic, String text) throws IOException {
+        publisher.sendPublish(4, topic, packetId, Props.none(), text);
+        publisher.awaitAck(5, packetId);
     }
 
-    private void assertAnOpenExchangeHasEnded(BrokerProcess broker, Peer reader) throws IOException {
-        reader.subscribe("after", 1);
+    /** The publisher retransmits one message of the backup, and reuses the packet identifier of another. */
+    private static void assertOnlyNewMessagesAreDelivered(BrokerProcess broker, Peer reader) throws IOException {
         try (Peer meter = Peer.of(4, "meter").notClean().connect(broker.port())) {
-            beginExchange(meter, "after");
+            beginExchange(meter, 8, "after", "open");
+            beginExchange(meter, 9, "after", "new");
             meter.publish("after", 1, "last");
         }
-        assertThat(reader.take().text()).isEqualTo("new");
-        assertThat(directory.resolve("new/data/sessions").resolve(DataFiles.RESTORED))
-                .doesNotExist();
+        for (String text : List.of("open", "completed", "new", "last")) {
+            assertThat(reader.take().text()).isEqualTo(text);
+        }
     }
 
     /** A file in the place of Ratis' temporary directory stands for a full disk. */

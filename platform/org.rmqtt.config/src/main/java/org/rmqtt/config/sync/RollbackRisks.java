@@ -1,7 +1,6 @@
 package org.rmqtt.config.sync;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,6 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.load.Loaded;
-import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.support.toml.StateFile;
 
 /** Finds the access that a rollback to an earlier release would give back. Calls block. */
@@ -45,10 +43,6 @@ public final class RollbackRisks {
             }
         } catch (IOException e) {
             risks.add("cannot tell whether removals await a quorum: " + e.getMessage());
-        }
-        if (Files.exists(dataDir.resolve("sessions").resolve(DataFiles.RESTORED))) {
-            risks.add("the node has not started since its restore, and earlier releases can then discard new QoS 2"
-                    + " messages as repeats; start this release once before a rollback");
         }
         return risks;
     }

@@ -289,9 +289,6 @@ public final class RestorePlan {
                 copies.put(file, entry);
             }
         }
-        if (!archived("sessions/").isEmpty()) {
-            texts.put(sessions.resolve(DataFiles.RESTORED), new byte[0]);
-        }
     }
 
     private boolean isKept(Path file) {

@@ -114,11 +114,17 @@ public final class WireEntries {
 
     /** A {@code KeptProto} with the packet identifier of an incoming QoS 2 message that goes to no shared group. */
     public static byte[] received(int packetId, long number) {
-        int size = size(packetId) + fixedSize(number);
+        return received(packetId, number, 0);
+    }
+
+    /** The same with the fingerprint of the message. */
+    public static byte[] received(int packetId, long number, long fingerprint) {
+        int size = size(packetId) + fixedSize(number) + fixedSize(fingerprint);
         return new WireEntries(delimited(size))
                 .begin(KeptProto.RECEIVED_FIELD_NUMBER, size)
                 .put(KeptReceivedProto.PACKET_ID_FIELD_NUMBER, packetId)
                 .putFixed(KeptReceivedProto.NUMBER_FIELD_NUMBER, number)
+                .putFixed(KeptReceivedProto.FINGERPRINT_FIELD_NUMBER, fingerprint)
                 .bytes;
     }
 

@@ -150,11 +150,13 @@ class WireEntriesTest {
         for (int i = 0; i < 1000; i++) {
             int packetId = 1 + random.nextInt(65_535);
             long number = number();
-            assertThat(WireEntries.received(packetId, number))
+            long fingerprint = number();
+            assertThat(WireEntries.received(packetId, number, fingerprint))
                     .isEqualTo(KeptProto.newBuilder()
                             .setReceived(KeptReceivedProto.newBuilder()
                                     .setPacketId(packetId)
-                                    .setNumber(number))
+                                    .setNumber(number)
+                                    .setFingerprint(fingerprint))
                             .build()
                             .toByteArray());
             assertThat(WireEntries.released(packetId, number, packetId * 7L))

@@ -72,7 +72,7 @@ class WireFormatTest {
         sample.add("entry with content", WireEntries.entry(0, 12, 0, null, null, 15, MESSAGE));
         sample.add("replica", WireEntries.copy(21, 22, 23, entry));
         sample.add("retained", WireEntries.retained(MESSAGE, 31, 32));
-        sample.add("received", WireEntries.received(41, 42));
+        sample.add("received", WireEntries.received(41, 42, 43));
         sample.add("released", WireEntries.released(51, 52, 53));
     }
 }

@@ -142,13 +142,6 @@ class NewKeysIT {
     }
 
     @Test
-    void aRestoredJournalThatHasNotBeenRecoveredIsARisk() throws IOException {
-        Files.createFile(Files.createDirectories(data.resolve("sessions")).resolve("restored"));
-
-        assertThat(risks("")).singleElement().asString().contains("QoS 2", "start this release once");
-    }
-
-    @Test
     void anOverriddenValueIsFoundInItsSource() throws IOException {
         Map<String, String> environment = Map.of("RMQTT_PLUGIN_RMQTT_WEB_HOOK_URLS", "file:///alarms.log");
 

@@ -149,6 +149,20 @@ class FlowIT {
         }
     }
 
+    /** Section 4.9: exchanges that an earlier connection left open, as after a restore, do not use up the send quota. */
+    @Test
+    void theSendQuotaStartsAnewWithEachConnection() throws IOException {
+        String id = unique("restored");
+        for (int first : new int[] {1, 4}) {
+            try (Peer peer = Peer.of(5, id).resume().connect(port("small"))) {
+                for (int i = first; i < first + 3; i++) {
+                    peer.sendPublish(4, topic, i, Props.none(), "m");
+                    peer.awaitAck(5, i);
+                }
+            }
+        }
+    }
+
     /** Section 3.2.2.3.3: with PUBREC 0x80 or more, or PUBCOMP, a place is free again. */
     @Test
     void aClientMaySendAsManyAsItLikesOneAfterTheOther() throws IOException {

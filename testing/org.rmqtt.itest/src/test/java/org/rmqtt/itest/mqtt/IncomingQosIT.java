@@ -108,7 +108,24 @@ class IncomingQosIT {
         expectExactly("once");
     }
 
-    /** The same when the new connection comes before the old one has ended. */
+    /** As in Mosquitto. A device that has lost its state resumes its session, and starts with its first identifier again. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5})
+    void anotherMessageWithAnUnreleasedIdentifierIsNew(int level) throws IOException {
+        try (Peer peer = sender(level)) {
+            peer.sendPublish(4, unique("elsewhere"), 1, Props.none(), "one");
+            peer.awaitAck(5, 1);
+        }
+        for (String text : new String[] {"one", "two", "two"}) {
+            try (Peer peer = sender(level)) {
+                peer.sendPublish(4, topic, 1, Props.none(), text);
+                peer.awaitAck(5, 1);
+            }
+        }
+        expectExactly("one", "two");
+    }
+
+    /** A repeat is also recognized when the new connection comes before the old one has ended. */
     @Test
     void aMessageOfQos2IsDeliveredOnceAcrossATakeOver() throws IOException {
         try (Peer old = sender(5)) {

@@ -25,7 +25,6 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.api.journal.SummaryVisitor;
 import org.rmqtt.api.journal.TimedStore;
-import org.rmqtt.support.backup.DataFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -181,14 +180,7 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
                     this::hasRoomForIndex);
             groups = new GroupCommit(store, store.open());
             recovered = new Position(folder.where(""), groups.intake().last());
-            boolean isRestored = folder.names().contains(DataFiles.RESTORED);
-            if (isRestored) {
-                visitor.onRestored();
-            }
             store.visit(visitor);
-            if (isRestored) {
-                whenKept(this::completeRestore);
-            }
             measure();
         } catch (IOException | RuntimeException e) {
             store.close();
@@ -202,18 +194,6 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
         rest();
         if (!shortage.isEmpty()) {
             takeCare(0);
-        }
-    }
-
-    private void completeRestore() {
-        try {
-            folder.delete(DataFiles.RESTORED);
-            folder.force();
-        } catch (IOException e) {
-            LOG.warn(
-                    "Failed to delete {}; the next start may duplicate QoS 2 messages that are in flight: {}",
-                    folder.where(DataFiles.RESTORED),
-                    e.getMessage());
         }
     }
 
