@@ -2,6 +2,7 @@ package org.rmqtt.transport.codec.encode;
 
 import io.netty.buffer.ByteBuf;
 import org.rmqtt.api.connection.Negotiated;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.transport.codec.wire.VariableByteInteger;
 
@@ -17,8 +18,38 @@ final class ConnAckV5Encoder {
         out.writeByte(0x20);
         VariableByteInteger.write(out, 2 + block.sizeWithLength());
         out.writeByte(packet.sessionPresent() && !packet.reason().isError() ? 1 : 0); // [MQTT5-3.2.2-6]
-        out.writeByte(packet.reason().value());
+        out.writeByte(reasonCode(packet.reason()).value());
         block.write(out);
         return true;
+    }
+
+    /** The closest code that a CONNACK may have [MQTT5-3.2.2-8]. Paho Python fails on any other, and does not reconnect. */
+    private static ReasonCode reasonCode(ReasonCode reason) {
+        return switch (reason) {
+            case SUCCESS,
+                    UNSPECIFIED_ERROR,
+                    MALFORMED_PACKET,
+                    PROTOCOL_ERROR,
+                    IMPLEMENTATION_SPECIFIC_ERROR,
+                    UNSUPPORTED_PROTOCOL_VERSION,
+                    CLIENT_IDENTIFIER_NOT_VALID,
+                    BAD_USER_NAME_OR_PASSWORD,
+                    NOT_AUTHORIZED,
+                    SERVER_UNAVAILABLE,
+                    SERVER_BUSY,
+                    BANNED,
+                    BAD_AUTHENTICATION_METHOD,
+                    TOPIC_NAME_INVALID,
+                    PACKET_TOO_LARGE,
+                    QUOTA_EXCEEDED,
+                    PAYLOAD_FORMAT_INVALID,
+                    RETAIN_NOT_SUPPORTED,
+                    QOS_NOT_SUPPORTED,
+                    USE_ANOTHER_SERVER,
+                    SERVER_MOVED,
+                    CONNECTION_RATE_EXCEEDED -> reason;
+            case SERVER_SHUTTING_DOWN -> ReasonCode.SERVER_UNAVAILABLE;
+            default -> ReasonCode.UNSPECIFIED_ERROR;
+        };
     }
 }

@@ -38,6 +38,13 @@ class ConnAckEncoderTest {
         assertThat(Encoding.v5(ack(ReasonCode.NOT_AUTHORIZED))).isEqualTo(bytes(0x20, 0, 0x87, properties()));
     }
 
+    /** [MQTT5-3.2.2-8]. */
+    @ParameterizedTest
+    @CsvSource({"SERVER_SHUTTING_DOWN, 0x88", "SESSION_TAKEN_OVER, 0x80", "ADMINISTRATIVE_ACTION, 0x80"})
+    void replacesACodeThatOnlyOtherPacketsHave(ReasonCode reason, int code) {
+        assertThat(Encoding.v5(ack(reason))).isEqualTo(bytes(0x20, 0, code, properties()));
+    }
+
     @Test
     void writesEveryKindOfProperty() {
         PropertySet set = PropertySet.builder()

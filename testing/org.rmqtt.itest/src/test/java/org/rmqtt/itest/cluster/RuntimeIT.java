@@ -24,7 +24,7 @@ import org.rmqtt.itest.fixture.Traffic;
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RuntimeIT {
-    private static final int SERVER_SHUTTING_DOWN = 0x8B;
+    private static final int SERVER_UNAVAILABLE = 0x88;
     private static final int CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 3);
 
     @TempDir
@@ -179,7 +179,7 @@ class RuntimeIT {
             publisher.publish("t", "meanwhile", 1);
             try (RawClient refused = new RawClient(nodes.port(1))) {
                 refused.send(0x10, RawClient.connectBody5("early", true));
-                refused.expectConnAck(SERVER_SHUTTING_DOWN);
+                refused.expectConnAck(SERVER_UNAVAILABLE);
             }
         }
         nodes.mark(1);
