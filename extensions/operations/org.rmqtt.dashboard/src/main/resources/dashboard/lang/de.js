@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "Topic-Filter, die der Standort senden darf, einer pro Zeile",
   filtersSiteReceives: "Topic-Filter, die der Standort empfangen darf, einer pro Zeile",
   prefixOfSiteTopics: "Präfix der Topics des Standorts auf diesem Broker (optional)",
+  tenantOptional: "Mandant (optional)",
   addressSiteDials: "Adresse, zu der sich der Standort verbindet (Standard: aus dem Zertifikat)",
   replaceLinkSecret: "Secret eines vorhandenen Links ersetzen",
   saveLinkFileNow: "Speichern Sie diese Datei jetzt: Sie enthält das Secret des Links, das nicht erneut angezeigt wird.",

@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "Topic filters that the site may send, one per line",
   filtersSiteReceives: "Topic filters that the site may receive, one per line",
   prefixOfSiteTopics: "Prefix of the site's topics here (optional)",
+  tenantOptional: "Tenant (optional)",
   addressSiteDials: "Address that the site dials (default: from the certificate)",
   replaceLinkSecret: "Replace the secret of an existing link",
   saveLinkFileNow: "Save this file now: it has the link's secret, which is not shown again.",

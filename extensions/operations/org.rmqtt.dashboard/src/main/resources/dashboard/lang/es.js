@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "Filtros de temas que la sede puede enviar, uno por línea",
   filtersSiteReceives: "Filtros de temas que la sede puede recibir, uno por línea",
   prefixOfSiteTopics: "Prefijo de los temas de la sede en este broker (opcional)",
+  tenantOptional: "Inquilino (opcional)",
   addressSiteDials: "Dirección a la que se conecta la sede (por defecto: la del certificado)",
   replaceLinkSecret: "Reemplazar el secreto de un enlace existente",
   saveLinkFileNow: "Guarde este archivo ahora: contiene el secreto del enlace, que no se volverá a mostrar.",

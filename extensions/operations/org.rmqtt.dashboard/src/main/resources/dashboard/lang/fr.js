@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "Filtres de topics que le site peut envoyer, un par ligne",
   filtersSiteReceives: "Filtres de topics que le site peut recevoir, un par ligne",
   prefixOfSiteTopics: "Préfixe des topics du site sur ce broker (facultatif)",
+  tenantOptional: "Locataire (facultatif)",
   addressSiteDials: "Adresse à laquelle le site se connecte (par défaut : celle du certificat)",
   replaceLinkSecret: "Remplacer le secret d’une liaison existante",
   saveLinkFileNow: "Enregistrez ce fichier maintenant : il contient le secret de la liaison, qui ne sera plus affiché.",

@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "Filtri dei topic che la sede può inviare, uno per riga",
   filtersSiteReceives: "Filtri dei topic che la sede può ricevere, uno per riga",
   prefixOfSiteTopics: "Prefisso dei topic della sede su questo broker (facoltativo)",
+  tenantOptional: "Tenant (facoltativo)",
   addressSiteDials: "Indirizzo a cui si connette la sede (predefinito: dal certificato)",
   replaceLinkSecret: "Sostituisci il segreto di un collegamento esistente",
   saveLinkFileNow: "Salva subito questo file: contiene il segreto del collegamento, che non verrà più mostrato.",

@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "Filtros de tópicos que o site pode enviar, um por linha",
   filtersSiteReceives: "Filtros de tópicos que o site pode receber, um por linha",
   prefixOfSiteTopics: "Prefixo dos tópicos do site neste broker (opcional)",
+  tenantOptional: "Locatário (opcional)",
   addressSiteDials: "Endereço ao qual o site se conecta (padrão: o do certificado)",
   replaceLinkSecret: "Substituir o segredo de um link existente",
   saveLinkFileNow: "Salve este arquivo agora: ele contém o segredo do link, que não será exibido novamente.",

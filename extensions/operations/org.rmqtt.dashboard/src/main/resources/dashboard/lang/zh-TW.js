@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "站點可以傳送的主題篩選器，每行一個",
   filtersSiteReceives: "站點可以接收的主題篩選器，每行一個",
   prefixOfSiteTopics: "站點主題在本代理上的前綴（選填）",
+  tenantOptional: "租戶（選填）",
   addressSiteDials: "站點連線的位址（預設取自憑證）",
   replaceLinkSecret: "取代現有鏈路的密鑰",
   saveLinkFileNow: "請立即儲存此檔案：其中包含鏈路的密鑰，之後不會再顯示。",

@@ -25,6 +25,7 @@ export const ui = {
   filtersSiteSends: "站点可以发送的主题过滤器，每行一个",
   filtersSiteReceives: "站点可以接收的主题过滤器，每行一个",
   prefixOfSiteTopics: "站点主题在本代理上的前缀（可选）",
+  tenantOptional: "租户（可选）",
   addressSiteDials: "站点连接的地址（默认取自证书）",
   replaceLinkSecret: "替换现有链路的密钥",
   saveLinkFileNow: "请立即保存此文件：其中包含链路的密钥，之后不会再显示。",

@@ -13,6 +13,7 @@ async function grant(entered) {
     in: lines(entered.in),
     out: lines(entered.out),
     prefix: entered.prefix.trim(),
+    tenant: entered.tenant.trim(),
     server: entered.server.trim(),
     replace: Boolean(entered.replace),
   });
@@ -33,6 +34,7 @@ export const addLink = () =>
     area("in", "Topic filters that the site may send, one per line", "", 2),
     area("out", "Topic filters that the site may receive, one per line", "", 2),
     field("prefix", "Prefix of the site's topics here (optional)", { placeholder: "plants/7/" }),
+    field("tenant", "Tenant (optional)"),
     field("server", "Address that the site dials (default: from the certificate)", { placeholder: "tls://hub.example.com:8883" }),
     flag("replace", "Replace the secret of an existing link"),
   ]);

@@ -41,6 +41,7 @@ record LinkRequest(CommandLineOptions node, ParseResult arguments) implements To
         filters(add, "--in", "A topic filter that the site may send. Repeat it for more.");
         filters(add, "--out", "A topic filter that the site may receive. Repeat it for more.");
         option(add, "--prefix", "TOPIC", "Puts the site's topics below this one at the hub, such as plants/7/.");
+        option(add, "--tenant", "NAME", "The tenant of the listener that the site dials. Default: none.");
         option(
                 add,
                 "--server",
@@ -95,7 +96,7 @@ record LinkRequest(CommandLineOptions node, ParseResult arguments) implements To
             List.of(arguments.matchedOptionValue("--" + key, new String[0]))
                     .forEach(filter -> options.add(key + "=" + filter));
         }
-        for (String key : List.of("prefix", "server")) {
+        for (String key : List.of("prefix", "tenant", "server")) {
             options.add(key + "=" + arguments.matchedOptionValue("--" + key, ""));
         }
         // what the JVM makes of bytes that the locale cannot decode

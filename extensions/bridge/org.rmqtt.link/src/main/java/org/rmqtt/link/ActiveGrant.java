@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.LongAdder;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.tenant.Tenant;
 
 /** One version of a grant, which its connections share until it is revoked. Thread-safe. */
 final class ActiveGrant {
@@ -69,6 +70,12 @@ final class ActiveGrant {
     boolean isUser(@Nullable String username) {
         String granted = settings.text("username");
         return !hasSecret() && !granted.isEmpty() && granted.equals(username);
+    }
+
+    /** A user brings its own tenant, while a secret would open the link in any. Null stands for no tenant. */
+    boolean allows(@Nullable Tenant tenant) {
+        String granted = settings.text("tenant");
+        return (granted.isEmpty() && !hasSecret()) || granted.equals(tenant == null ? "" : tenant.name());
     }
 
     /** Why its connections must end; empty while it is in effect. */

@@ -38,13 +38,19 @@ final class GrantGate implements LinkGate {
             ReasonCode.BAD_USER_NAME_OR_PASSWORD,
             "the link's password does not match secret_hash of its grant; set password to the secret that was generated with the grant");
 
-    /** The grant has changed while the client was being authenticated. */
-    private static final LinkConnection OUTDATED = new LinkConnection() {
+    private record Refused(ReasonCode reason, String text) implements LinkConnection {
         @Override
         public CompletionStage<AuthDecision> admit() {
-            return CompletableFuture.completedFuture(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, CHANGED));
+            return CompletableFuture.completedFuture(new AuthDecision.Deny(reason, text));
         }
-    };
+    }
+
+    /** The grant has changed while the client was being authenticated. */
+    private static final LinkConnection OUTDATED = new Refused(ReasonCode.SERVER_UNAVAILABLE, CHANGED);
+
+    private static final LinkConnection WRONG_TENANT = new Refused(
+            ReasonCode.NOT_AUTHORIZED,
+            "the link's listener or certificate gives it another tenant than its grant; check tenant of the grant");
 
     /** A control connection's session ends with it. */
     private static final ClientLimits CONTROL_LIMITS = ClientLimits.NONE
@@ -150,6 +156,9 @@ final class GrantGate implements LinkGate {
                 || !(grant.isUser(client.username())
                         || (client.username() == null && grant.isSecret(connect.password())))) {
             return OUTDATED;
+        }
+        if (!grant.allows(Tenant.of(client.clientId()))) {
+            return WRONG_TENANT;
         }
         LinkPeer peer = new LinkPeer(client, connect, grant.settings());
         return new GrantedConnection(peer, grant, stages.apply(peer));

@@ -23,6 +23,7 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tls.FileChecks;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.bridge.settings.ServerUrl;
@@ -130,6 +131,10 @@ public final class LinkKeys {
                                         pattern = "sha256:[0-9a-fA-F]{64}",
                                         expected = "sha256: and 64 hexadecimal digits")),
                 @MoreKeys.Key(
+                        name = "tenant",
+                        description = "The only tenant in which the link may connect.",
+                        takes = @Takes(check = TenantName.class, expected = "the name of a tenant")),
+                @MoreKeys.Key(
                         name = "prefix",
                         description = "The topic below which this side sees the other side's topics.",
                         takes = @Takes(check = Prefix.class, expected = PREFIX)),
@@ -220,6 +225,13 @@ public final class LinkKeys {
                     && TopicFilter.parse(text)
                             .filter(filter -> filter.kind() == TopicFilter.Kind.PLAIN)
                             .isPresent();
+        }
+    }
+
+    static final class TenantName implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return text.isEmpty() || Tenant.isValidName(text);
         }
     }
 

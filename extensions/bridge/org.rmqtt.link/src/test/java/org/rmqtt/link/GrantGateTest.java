@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
@@ -175,6 +176,20 @@ class GrantGateTest {
         }
         assertThat(gate.checkSecret(client(DATA + "2", null), SECRET)).isEqualTo(AuthDecision.UNKNOWN);
         assertThat(gate.refusal(client(DATA + "2", null))).isPresent();
+    }
+
+    @Test
+    void aSecretOpensItsLinkOnlyInTheTenantOfTheGrant() {
+        List<String> ids =
+                List.of(DATA, "$tenant/acme/" + DATA, "$tenant/acme/" + DATA + "/1", "$tenant/globex/" + DATA);
+        Predicate<String> isAdmitted =
+                id -> !(open(id).admit().toCompletableFuture().join() instanceof AuthDecision.Deny);
+
+        gate.configure(grants("secret_hash", HASH));
+        assertThat(ids.stream().filter(isAdmitted)).containsExactly(DATA);
+
+        gate.configure(grants("secret_hash", HASH, "tenant", "acme"));
+        assertThat(ids.stream().filter(isAdmitted)).containsExactly(ids.get(1), ids.get(2));
     }
 
     @Test

@@ -80,8 +80,10 @@ final class LinkEditor {
         keys.put("in", request.in());
         keys.put("out", request.out());
         keys.put("prefix", request.prefix());
+        keys.put("tenant", request.tenant());
         keys.values().removeIf(value -> value.equals(List.of()));
         keys.remove("prefix", "");
+        keys.remove("tenant", "");
         keys.forEach((key, value) -> requireValid(GRANTS, key, value));
         boolean isNew = named(store.properties().getOrDefault(PID, Map.of()), GRANTS, request.name())
                 .findAny()

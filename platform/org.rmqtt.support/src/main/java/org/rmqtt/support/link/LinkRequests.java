@@ -24,6 +24,7 @@ public final class LinkRequests {
                                     command.values("in"),
                                     command.values("out"),
                                     command.value("prefix"),
+                                    command.value("tenant"),
                                     command.value("server"),
                                     command.value("ca"),
                                     replaces))

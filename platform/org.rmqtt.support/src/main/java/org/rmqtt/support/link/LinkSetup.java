@@ -11,15 +11,17 @@ public interface LinkSetup {
      * @param in the filters that this side receives
      * @param out the filters that this side sends
      * @param prefix what the site's topics begin with here; may be empty
+     * @param tenant the tenant in which the link may connect; empty for none
      * @param server the address that the site dials, as a host, {@code host:port} or URL; empty for that of a listener
      * @param ca the PEM certificates that the site is to trust; empty for the issuer of the listener's certificate
-     * @param replaces whether an existing grant gets a new secret. It keeps the topics and the prefix that the request leaves empty
+     * @param replaces whether an existing grant gets a new secret. It keeps the topics, the prefix and the tenant that the request leaves empty
      */
     record Request(
             String name,
             List<String> in,
             List<String> out,
             String prefix,
+            String tenant,
             String server,
             String ca,
             boolean replaces) {}

@@ -31,12 +31,13 @@ public record LinkEndpoint(BundleContext context, ClusterChanges changes, Execut
 
     private CompletionStage<Reply> add(Request request) {
         Body body = request.object();
-        body.only(List.of("name", "in", "out", "prefix", "server", "ca", "replace"));
+        body.only(List.of("name", "in", "out", "prefix", "tenant", "server", "ca", "replace"));
         LinkSetup.Request wanted = new LinkSetup.Request(
                 body.required("name"),
                 filters(body, "in"),
                 filters(body, "out"),
                 body.text("prefix", ""),
+                body.text("tenant", ""),
                 body.text("server", ""),
                 body.secret("ca").orElse(""),
                 body.flag("replace", false));
