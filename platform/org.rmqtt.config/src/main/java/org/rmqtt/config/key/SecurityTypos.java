@@ -4,18 +4,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
 
-/** Finds misspelt names of security plug-ins and of their keys. Ignoring one would leave the broker open, so it is an error. */
+/** Finds misspelt names of security plug-ins, of their keys, and of the API's token. Ignoring one would leave the broker open, so it is an error. */
 public final class SecurityTypos {
+    /** It does not restrict clients, but its file has the token. */
+    public static final String HTTP_API = "rmqtt-http-api";
+
+    private static final String API_TOKEN = "http_bearer_token";
     private static final Pattern PREFIX = Pattern.compile("^rmqtt[-_. ]*", Pattern.CASE_INSENSITIVE);
 
     private SecurityTypos() {}
 
     /** The security plug-in that a name is, or may be meant to be. */
     public static Optional<String> plugin(String name) {
-        return DefaultPlugins.SECURITY.stream()
+        return Stream.concat(DefaultPlugins.SECURITY.stream(), Stream.of(HTTP_API))
                 .filter(known -> Nearest.isSlip(bare(name), bare(known), 1))
                 .findFirst();
     }
@@ -24,8 +29,15 @@ public final class SecurityTypos {
         return PREFIX.matcher(name).replaceFirst("");
     }
 
-    /** The key, or else the table, that an unknown key of a security plug-in may be meant to be. */
-    public static Optional<String> key(String path, Section section) {
+    /** The key, or else the table, that an unknown key may be meant to be; empty if ignoring it is safe. */
+    public static Optional<String> key(String plugin, String path, Section section) {
+        if (plugin.equals(HTTP_API)) {
+            // also below a table header
+            return slip(path.substring(path.lastIndexOf('.') + 1), List.of(API_TOKEN));
+        }
+        if (!DefaultPlugins.SECURITY.contains(plugin)) {
+            return Optional.empty();
+        }
         List<String> known = section.keys().stream().map(DeclaredKey::name).toList();
         List<String> tables = known.stream()
                 .map(SecurityTypos::table)

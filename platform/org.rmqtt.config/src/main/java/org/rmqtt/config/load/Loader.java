@@ -293,9 +293,7 @@ public final class Loader {
             return;
         }
         DeclaredKey key = known.key(path);
-        Optional<String> meant = key == null && DefaultPlugins.SECURITY.contains(plugin)
-                ? SecurityTypos.key(path, known)
-                : Optional.empty();
+        Optional<String> meant = key == null ? SecurityTypos.key(plugin, path, known) : Optional.empty();
         if (meant.isPresent()) {
             findings.add(Severity.ERROR, where, "unknown key " + path + "; did you mean " + meant.get() + "?");
         } else if (key == null) {

@@ -72,6 +72,9 @@ class FailClosedIT {
                 "rmqtt_acl.toml|rules = []|did you mean rmqtt-acl.toml?",
                 "rmqtt-acl.toml.txt|rules = []|did you mean rmqtt-acl.toml?",
                 "rmqtt-auth-http.toml|http_acl_request.params.a = 1|did you mean http_acl_req?",
+                "rmqtt-http-api.toml|http_bearer_tokn = 't'|did you mean http_bearer_token?",
+                "rmqtt-http-api.toml|api.http_bearer_token = 't'|did you mean http_bearer_token?",
+                "rmqtt_http_api.toml|http_bearer_token = 't'|did you mean rmqtt-http-api.toml?",
                 "rmqtt-auth-jwt.toml|validate_claim.aud = 1|did you mean validate_claims"
             })
     void aTypoStopsTheStart(String file, String content, String remedy) throws Exception {

@@ -466,7 +466,12 @@ public final class HttpApi implements ConfigurationListener {
     void modified(Map<String, Object> properties) {
         try {
             settings = ApiSettings.of(properties);
+            boolean wasProtected = gate.requiresAuthentication();
             tokens.configure(settings.token());
+            if (wasProtected && !gate.requiresAuthentication()) {
+                LOG.warn(
+                        "http_bearer_token was removed: the HTTP API now accepts local requests without authentication");
+            }
             apply();
         } catch (IllegalArgumentException e) {
             LOG.error("Invalid HTTP API configuration; the previous settings stay in effect: {}", e.getMessage());
