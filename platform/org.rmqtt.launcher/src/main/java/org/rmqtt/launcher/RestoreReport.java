@@ -17,7 +17,9 @@ record RestoreReport(RestoreRequest request, Archive archive, NodeLayout target,
             Access that was removed after the backup is granted again. Before clients connect, remove again any user,
             account or API token that was removed since, change again each password that was replaced since, repeat
             later bans, and install the current CRL where it is missing. Certificates that were issued since stay valid.
-            If `rmqttd cert list` lacks one, `rmqttd cert revoke --serial` revokes it.""";
+            If `rmqttd cert list` lacks one, `rmqttd cert revoke --serial` revokes it.
+            The grants of links and their secrets are also those of the backup. Remove, disable or narrow again any grant
+            that was changed since, and replace again each link secret that was replaced since.""";
 
     void print(Collection<Path> asides, PrintStream out) throws IOException {
         String id = archive.nodeId();

@@ -165,6 +165,7 @@ class BackupAndRestoreTest {
 
         assertThat(run(ELSEWHERE))
                 .contains("Verifying 9 files", "Access that was removed after the backup is granted again")
+                .contains("The grants of links and their secrets")
                 .contains("rmqttd -f @/new/etc/main.toml --data-dir @/new/var --plugins-dir @/new/etc/jars\n");
 
         assertThat(files("new"))
