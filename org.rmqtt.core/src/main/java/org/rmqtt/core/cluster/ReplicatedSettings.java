@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.rmqtt.api.config.NoQuorumException;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateReplica;
@@ -73,10 +74,10 @@ public final class ReplicatedSettings implements SettingsLog {
             }
             boolean isFull =
                     reply instanceof CommandReply.Refused refused && refused.reason() == CommandReply.Reason.FULL;
-            throw new IllegalStateException(
-                    isFull
-                            ? "the cluster configuration is full"
-                            : "the cluster has not confirmed the change, which needs a quorum. It may still take effect: check the history");
+            throw isFull
+                    ? new IllegalStateException("the cluster configuration is full")
+                    : new NoQuorumException(
+                            "the cluster has not confirmed the change, which needs a quorum. It may still take effect: check the history");
         });
     }
 }

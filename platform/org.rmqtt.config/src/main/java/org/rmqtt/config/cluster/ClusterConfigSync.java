@@ -39,6 +39,7 @@ import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.NoQuorumException;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -356,7 +357,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     private CompletionStage<Void> prepare(Map<String, String> paths) {
         return on(thread, () -> {
             if (isJoining()) {
-                throw new IllegalStateException(PendingRevocations.NOT_JOINED);
+                throw new NoQuorumException(PendingRevocations.NOT_JOINED);
             }
             return revocations.commitAll(paths.keySet());
         });
@@ -425,7 +426,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     public CompletionStage<Long> update(String author, String plugin, Supplier<Map<String, Object>> changes) {
         return submit(() -> {
             if (isJoining()) {
-                throw new IllegalStateException(PendingRevocations.NOT_JOINED);
+                throw new NoQuorumException(PendingRevocations.NOT_JOINED);
             }
             return revisions.commit(author, paths(SETTINGS, settings(plugin, changes.get())));
         });

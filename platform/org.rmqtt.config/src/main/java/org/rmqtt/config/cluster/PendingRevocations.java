@@ -28,6 +28,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig.Revoked;
 import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.config.NoQuorumException;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
@@ -291,7 +292,7 @@ final class PendingRevocations {
         return log.isAvailable()
                 ? log.append(revocation.id(), revocation.author(), revocation.changes())
                         .toCompletableFuture()
-                : CompletableFuture.failedFuture(new IllegalStateException(NOT_JOINED));
+                : CompletableFuture.failedFuture(new NoQuorumException(NOT_JOINED));
     }
 
     private CompletableFuture<Long> track(Revocation revocation, CompletableFuture<Long> appended) {

@@ -304,8 +304,13 @@ class SharedConfigIT {
         assertThat(api(1).call("DELETE", LINKS + "plant", null).text()).contains("\"pending\":true");
         assertThat(api(1).call("PUT", LINKS + "shop", json("{'enable': false}")).text())
                 .contains("\"pending\":true");
-        assertThat(api(1).call("PUT", LINKS + "shop", json("{'enable': true}")).text())
-                .contains("quorum");
+        assertThat(List.of(
+                        api(1).call("PUT", LINKS + "shop", json("{'enable': true}")),
+                        api(1).post("/links", json("{'name': 'mill', 'in': ['#'], 'server': 'tcp://hub:1883'}"))))
+                .allSatisfy(answer -> {
+                    assertThat(answer.status()).isEqualTo(503);
+                    assertThat(answer.text()).contains("quorum");
+                });
         awaitOnlyGrant(1, "shop", false);
 
         nodes.launch(2);

@@ -287,7 +287,7 @@ public final class AccessEndpoints {
 
     /** Such as a missing quorum, which is no bug. */
     private static <T> T fail(Throwable failure) {
-        throw new ApiException(500, Failures.reason(failure));
+        throw new ApiException(Failures.status(failure), Failures.reason(failure));
     }
 
     private CompletionStage<Reply> lift(Request request) {

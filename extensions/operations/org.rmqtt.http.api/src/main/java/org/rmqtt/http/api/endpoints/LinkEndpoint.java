@@ -9,6 +9,7 @@ import org.osgi.framework.ServiceReference;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
@@ -77,7 +78,7 @@ public record LinkEndpoint(BundleContext context, ClusterChanges changes, Execut
         } catch (IllegalArgumentException e) {
             throw ApiException.bad(e.getMessage());
         } catch (IOException e) {
-            throw new ApiException(500, e.getMessage());
+            throw new ApiException(Failures.status(e), e.getMessage());
         } finally {
             context.ungetService(reference);
         }

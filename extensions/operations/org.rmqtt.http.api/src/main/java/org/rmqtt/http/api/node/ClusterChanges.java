@@ -98,7 +98,7 @@ public final class ClusterChanges {
                 .thenAcceptAsync(
                         isCurrent -> {
                             if (!isCurrent) {
-                                throw new ApiException(500, "the change needs a quorum, which this node cannot reach");
+                                throw new ApiException(503, "the change needs a quorum, which this node cannot reach");
                             }
                             caller.recheck().run();
                         },
@@ -220,7 +220,7 @@ public final class ClusterChanges {
                     throw cause instanceof ApiException known
                             ? known
                             : new ApiException(
-                                    cause instanceof IllegalArgumentException ? statusIfInvalid : 500,
+                                    cause instanceof IllegalArgumentException ? statusIfInvalid : Failures.status(cause),
                                     Failures.reason(cause));
                 })
                 .thenComposeAsync(
