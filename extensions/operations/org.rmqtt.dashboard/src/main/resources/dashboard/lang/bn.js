@@ -604,7 +604,7 @@ export const server = {
   accountChangesNotPersisted: "অ্যাকাউন্টের পরিবর্তন সংরক্ষিত হয়নি: {0}",
   tokenChangesNotPersisted: "টোকেনের পরিবর্তন সংরক্ষিত হয়নি: {0}",
   userRemovalNotPersisted: "একজন ব্যবহারকারীর অপসারণ কার্যকর কিন্তু সংরক্ষিত নয়, তাই রিস্টার্টে তা বাতিল হতে পারে; আবার চেষ্টা চলছে: {0}",
-  removalNotCommitted: "{0}-এর অপসারণ এই নোডে কার্যকর, কিন্তু কমিট হয়নি; ক্লাস্টারে কোরাম আছে কি না দেখুন",
+  revocationNotCommitted: "{0}-এর প্রত্যাহার এই নোডে কার্যকর, কিন্তু কমিট হয়নি; ক্লাস্টারে কোরাম আছে কি না দেখুন",
   andOtherKeys: "{0} ও অন্যান্য কী",
   previousRulesRemainEffect: "আগের নিয়মই কার্যকর থাকছে: {0}",
   moreSeeRmqttdCheck: "{0} (এবং আরও {1}টি; rmqttd check দেখুন)",

@@ -604,7 +604,7 @@ export const server = {
   accountChangesNotPersisted: "खातों के बदलाव सहेजे नहीं गए हैं: {0}",
   tokenChangesNotPersisted: "टोकन के बदलाव सहेजे नहीं गए हैं: {0}",
   userRemovalNotPersisted: "एक उपयोगकर्ता को हटाना लागू है पर सहेजा नहीं गया, इसलिए रीस्टार्ट से यह पलट सकता है; फिर से कोशिश जारी है: {0}",
-  removalNotCommitted: "{0} को हटाना इस नोड पर लागू है, पर कमिट नहीं हुआ; जाँचें कि क्लस्टर के पास कोरम है",
+  revocationNotCommitted: "{0} का निरसन इस नोड पर लागू है, पर कमिट नहीं हुआ; जाँचें कि क्लस्टर के पास कोरम है",
   andOtherKeys: "{0} और अन्य कुंजियों",
   previousRulesRemainEffect: "पिछले नियम लागू रहेंगे: {0}",
   moreSeeRmqttdCheck: "{0} (और {1} अन्य; rmqttd check देखें)",

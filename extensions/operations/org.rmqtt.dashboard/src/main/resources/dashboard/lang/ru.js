@@ -604,7 +604,7 @@ export const server = {
   accountChangesNotPersisted: "Изменения учётных записей не сохранены: {0}",
   tokenChangesNotPersisted: "Изменения токенов не сохранены: {0}",
   userRemovalNotPersisted: "Удаление пользователя действует, но не сохранено, поэтому перезапуск может его отменить; повторная попытка: {0}",
-  removalNotCommitted: "Удаление {0} действует на этом узле, но не зафиксировано; проверьте, что у кластера есть кворум",
+  revocationNotCommitted: "Отзыв {0} действует на этом узле, но не зафиксирован; проверьте, что у кластера есть кворум",
   andOtherKeys: "{0} и других ключей",
   previousRulesRemainEffect: "Продолжают действовать прежние правила: {0}",
   moreSeeRmqttdCheck: "{0} (и ещё {1}; см. rmqttd check)",

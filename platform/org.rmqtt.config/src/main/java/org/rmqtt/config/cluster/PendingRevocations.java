@@ -54,7 +54,7 @@ final class PendingRevocations {
     private static final long PEER_TIMEOUT_SECONDS = 3;
     private static final long PERSIST_TIMEOUT_SECONDS = 2;
     private static final String NOT_PERSISTED =
-            "the removal is in effect but not persisted yet; check the node's disks";
+            "the revocation is in effect but not persisted yet; check the node's disks";
 
     /** A command that has timed out may still be queued, so a long outage must not produce many. */
     private static final int MAX_BACKOFF_TICKS = 30;
@@ -142,7 +142,7 @@ final class PendingRevocations {
                             .thenApply(failure -> new String(failure, UTF_8))
                             .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                             .exceptionally(unreachable -> "the node is unreachable or runs an earlier release; "
-                                    + "it applies the removal when that is committed"));
+                                    + "it applies the revocation when that is committed"));
         }
         return answers;
     }
@@ -170,7 +170,7 @@ final class PendingRevocations {
         String failure = enforce(revocation);
         long chars = pending.values().stream().mapToLong(Revocation::chars).sum() + revocation.chars();
         if (pending.size() >= MAX_PENDING || chars > MAX_CHARS) {
-            return "too many removals await a quorum; repeat this one when the cluster has a quorum";
+            return "too many revocations await a quorum; repeat this one when the cluster has a quorum";
         }
         pending.put(revocation.path(), revocation.notBefore(appliedVersion.applyAsLong(revocation.path())));
         isUnsaved = true;
@@ -336,7 +336,7 @@ final class PendingRevocations {
                 isUnsaved |= pending.values().removeIf(this::isSuperseded);
             } catch (IOException | RuntimeException e) {
                 LOG.error(
-                        "Failed to read {}; repeat the removals that were made without a quorum: {}",
+                        "Failed to read {}; repeat the revocations that were made without a quorum: {}",
                         file.path(),
                         e.toString());
             }
@@ -378,7 +378,7 @@ final class PendingRevocations {
                         new Condition(
                                 AlarmKind.CONFIGURATION,
                                 "revocations",
-                                "The removal of " + first.getKey() + (pending.size() > 1 ? " and other keys" : "")
+                                "The revocation of " + first.getKey() + (pending.size() > 1 ? " and other keys" : "")
                                         + " is in effect on this node, but not committed; check that the cluster has a quorum"));
     }
 

@@ -38,11 +38,11 @@ public final class RollbackRisks {
         try {
             Set<String> keys = pendingRevocations(dataDir).read().keySet();
             if (!keys.isEmpty()) {
-                risks.add("the removal of " + keys.iterator().next() + (keys.size() > 1 ? " and other keys" : "")
+                risks.add("the revocation of " + keys.iterator().next() + (keys.size() > 1 ? " and other keys" : "")
                         + " is not committed, and earlier releases forget it; restore the quorum before a rollback");
             }
         } catch (IOException e) {
-            risks.add("cannot tell whether removals await a quorum: " + e.getMessage());
+            risks.add("cannot tell whether revocations await a quorum: " + e.getMessage());
         }
         return risks;
     }

@@ -299,7 +299,7 @@ class SharedConfigIT {
         assertThat(api(1).get("/cluster/update").text())
                 .contains("users/pump is not committed")
                 .doesNotContain("the rollback check of");
-        api(1).await("/alarms", answer -> alarms(answer).contains("removal of users/pump"));
+        api(1).await("/alarms", answer -> alarms(answer).contains("revocation of users/pump"));
 
         assertThat(api(1).call("DELETE", LINKS + "plant", null).text()).contains("\"pending\":true");
         assertThat(api(1).call("PUT", LINKS + "shop", json("{'enable': false}")).text())
