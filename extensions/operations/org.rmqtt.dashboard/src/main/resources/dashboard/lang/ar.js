@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "تغييرات الحسابات غير محفوظة: {0}",
   tokenChangesNotPersisted: "تغييرات الرموز غير محفوظة: {0}",
   userRemovalNotPersisted: "إزالة مستخدم سارية لكنها غير محفوظة، لذا قد تلغيها إعادة التشغيل؛ تجري إعادة المحاولة: {0}",
+  revocationNotPersisted: "إلغاء {0} سارٍ لكنه غير محفوظ، لذا قد تبطله إعادة التشغيل؛ تجري إعادة المحاولة: {1}",
   revocationNotCommitted: "إلغاء {0} سارٍ على هذه العقدة لكنه غير مثبّت؛ تحقق من أن للعنقود نصابًا",
   andOtherKeys: "{0} ومفاتيح أخرى",
   previousRulesRemainEffect: "تظل القواعد السابقة سارية: {0}",

@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "Kontoänderungen sind nicht persistiert: {0}",
   tokenChangesNotPersisted: "Token-Änderungen sind nicht persistiert: {0}",
   userRemovalNotPersisted: "Das Entfernen eines Benutzers ist wirksam, aber nicht persistiert, sodass ein Neustart es rückgängig machen kann; neuer Versuch: {0}",
+  revocationNotPersisted: "Der Widerruf von {0} ist wirksam, aber nicht persistiert, sodass ein Neustart ihn rückgängig machen kann; neuer Versuch: {1}",
   revocationNotCommitted: "Der Widerruf von {0} ist auf diesem Knoten wirksam, aber nicht committet; prüfen Sie, ob der Cluster ein Quorum hat",
   andOtherKeys: "{0} und weiteren Schlüsseln",
   previousRulesRemainEffect: "Die bisherigen Regeln bleiben in Kraft: {0}",

@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "Account changes are not persisted: {0}",
   tokenChangesNotPersisted: "Token changes are not persisted: {0}",
   userRemovalNotPersisted: "The removal of a user is in effect but not persisted, so a restart may undo it; retrying: {0}",
+  revocationNotPersisted: "The revocation of {0} is in effect but not persisted, so a restart may undo it; retrying: {1}",
   revocationNotCommitted: "The revocation of {0} is in effect on this node, but not committed; check that the cluster has a quorum",
   andOtherKeys: "{0} and other keys",
   previousRulesRemainEffect: "The previous rules remain in effect: {0}",

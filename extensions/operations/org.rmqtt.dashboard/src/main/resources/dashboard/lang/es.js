@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "Los cambios de cuentas no se han guardado: {0}",
   tokenChangesNotPersisted: "Los cambios de tokens no se han guardado: {0}",
   userRemovalNotPersisted: "La eliminación de un usuario está en vigor pero no se ha guardado, por lo que un reinicio puede deshacerla; reintentando: {0}",
+  revocationNotPersisted: "La revocación de {0} está en vigor pero no se ha guardado, por lo que un reinicio puede deshacerla; reintentando: {1}",
   revocationNotCommitted: "La revocación de {0} está en vigor en este nodo, pero no está confirmada; compruebe que el clúster tiene quórum",
   andOtherKeys: "{0} y otras claves",
   previousRulesRemainEffect: "Las reglas anteriores siguen en vigor: {0}",

@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "Les modifications de comptes ne sont pas enregistrées : {0}",
   tokenChangesNotPersisted: "Les modifications de jetons ne sont pas enregistrées : {0}",
   userRemovalNotPersisted: "La suppression d'un utilisateur est effective mais non enregistrée, un redémarrage peut donc l'annuler ; nouvelle tentative : {0}",
+  revocationNotPersisted: "La révocation de {0} est effective mais non enregistrée, un redémarrage peut donc l'annuler ; nouvelle tentative : {1}",
   revocationNotCommitted: "La révocation de {0} est effective sur ce nœud, mais non validée ; vérifiez que le cluster a un quorum",
   andOtherKeys: "{0} et d'autres clés",
   previousRulesRemainEffect: "Les règles précédentes restent en vigueur : {0}",

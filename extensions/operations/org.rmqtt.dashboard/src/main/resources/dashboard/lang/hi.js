@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "खातों के बदलाव सहेजे नहीं गए हैं: {0}",
   tokenChangesNotPersisted: "टोकन के बदलाव सहेजे नहीं गए हैं: {0}",
   userRemovalNotPersisted: "एक उपयोगकर्ता को हटाना लागू है पर सहेजा नहीं गया, इसलिए रीस्टार्ट से यह पलट सकता है; फिर से कोशिश जारी है: {0}",
+  revocationNotPersisted: "{0} का निरसन लागू है पर सहेजा नहीं गया, इसलिए रीस्टार्ट से यह पलट सकता है; फिर से कोशिश जारी है: {1}",
   revocationNotCommitted: "{0} का निरसन इस नोड पर लागू है, पर कमिट नहीं हुआ; जाँचें कि क्लस्टर के पास कोरम है",
   andOtherKeys: "{0} और अन्य कुंजियों",
   previousRulesRemainEffect: "पिछले नियम लागू रहेंगे: {0}",

@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "Le modifiche agli account non sono salvate: {0}",
   tokenChangesNotPersisted: "Le modifiche ai token non sono salvate: {0}",
   userRemovalNotPersisted: "La rimozione di un utente è attiva ma non salvata, quindi un riavvio può annullarla; nuovo tentativo: {0}",
+  revocationNotPersisted: "La revoca di {0} è attiva ma non salvata, quindi un riavvio può annullarla; nuovo tentativo: {1}",
   revocationNotCommitted: "La revoca di {0} è attiva su questo nodo, ma non è confermata; verifica che il cluster abbia un quorum",
   andOtherKeys: "{0} e altre chiavi",
   previousRulesRemainEffect: "Restano in vigore le regole precedenti: {0}",

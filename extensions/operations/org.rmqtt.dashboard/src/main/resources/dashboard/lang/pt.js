@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "As alterações de contas não foram persistidas: {0}",
   tokenChangesNotPersisted: "As alterações de tokens não foram persistidas: {0}",
   userRemovalNotPersisted: "A remoção de um usuário está em vigor, mas não foi persistida, então uma reinicialização pode desfazê-la; tentando novamente: {0}",
+  revocationNotPersisted: "A revogação de {0} está em vigor, mas não foi persistida, então uma reinicialização pode desfazê-la; tentando novamente: {1}",
   revocationNotCommitted: "A revogação de {0} está em vigor neste nó, mas não foi confirmada; verifique se o cluster tem quórum",
   andOtherKeys: "{0} e outras chaves",
   previousRulesRemainEffect: "As regras anteriores continuam em vigor: {0}",

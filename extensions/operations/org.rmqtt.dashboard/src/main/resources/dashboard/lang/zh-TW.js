@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "帳戶變更未持久化：{0}",
   tokenChangesNotPersisted: "權杖變更未持久化：{0}",
   userRemovalNotPersisted: "使用者的移除已生效但未持久化，重新啟動可能使其還原；正在重試：{0}",
+  revocationNotPersisted: "{0} 的撤銷已生效但未持久化，重新啟動可能使其還原；正在重試：{1}",
   revocationNotCommitted: "{0} 的撤銷已在此節點生效，但尚未提交；請確認叢集具備法定人數",
   andOtherKeys: "{0} 及其他設定鍵",
   previousRulesRemainEffect: "先前的規則仍然有效：{0}",

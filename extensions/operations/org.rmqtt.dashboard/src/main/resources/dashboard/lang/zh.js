@@ -604,6 +604,7 @@ export const server = {
   accountChangesNotPersisted: "账户变更未持久化：{0}",
   tokenChangesNotPersisted: "令牌变更未持久化：{0}",
   userRemovalNotPersisted: "用户的删除已生效但未持久化，重启可能使其撤销；正在重试：{0}",
+  revocationNotPersisted: "{0} 的撤销已生效但未持久化，重启可能使其撤销；正在重试：{1}",
   revocationNotCommitted: "{0} 的撤销已在本节点生效，但尚未提交；请确认集群具备法定人数",
   andOtherKeys: "{0} 及其他配置项",
   previousRulesRemainEffect: "原有规则继续生效：{0}",

@@ -52,6 +52,8 @@ public interface ClusterConfig {
 
     /**
      * As {@link #revoke}, for a change that only takes access away from a named table of a plug-in, such as the removal of a link's grant.
+     * The table is {@linkplain SuspendedTable suspended} until the change is persisted. If one of the keys does not require the log, only this
+     * node makes the change, and the version is 0.
      *
      * @param properties as for {@link #configure}, with the index that the table has on this node
      */

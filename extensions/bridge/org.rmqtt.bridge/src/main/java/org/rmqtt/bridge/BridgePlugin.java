@@ -67,6 +67,8 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     // guarded by this
     private Map<String, Table> wanted = Map.of();
 
+    private Runnable lastConfiguration = () -> {};
+
     /** Waits for outdated bridges to end; null if there are none. */
     private Thread replacer;
 
@@ -135,8 +137,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     /** Bridges whose settings are the same go on. With wrong settings all do. */
     @Activate
     @Modified
-    protected final synchronized void configure(BundleContext context, Map<String, Object> properties) {
-
+    protected final synchronized void configure(BundleContext context, Map<String, Object> given) {
+        lastConfiguration = () -> configure(context, given);
+        Map<String, Object> properties = effective(given);
         if (ALL.add(this)) {
             context.addBundleListener(ending);
             if (!options().marksLoops()) {
@@ -158,6 +161,18 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             reconcile(context, Map.of());
         } else {
             markRestarting();
+        }
+    }
+
+    /** The properties to apply, given those of Config Admin. */
+    protected Map<String, Object> effective(Map<String, Object> properties) {
+        return properties;
+    }
+
+    /** Applies the settings again, because {@link #effective} has changed. Does nothing unless the plug-in is active. */
+    protected final synchronized void reconfigure() {
+        if (ALL.contains(this)) {
+            lastConfiguration.run();
         }
     }
 

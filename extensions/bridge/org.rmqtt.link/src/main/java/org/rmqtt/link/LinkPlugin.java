@@ -3,10 +3,12 @@ package org.rmqtt.link;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -18,10 +20,13 @@ import org.osgi.framework.Constants;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.SuspendedTable;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
@@ -64,6 +69,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     private static final long REPORT_MILLIS = 10_000;
     private static final long STOP_SECONDS = 5;
 
+    private final List<String> suspended = new CopyOnWriteArrayList<>();
     private volatile Table settings = SCHEMA.read(Map.of()).usable();
 
     @SuppressWarnings("NullAway.Init")
@@ -130,6 +136,31 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
             }
         };
         var unused = thread.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addSuspension(SuspendedTable table) {
+        if (table.plugin().equals(LinkIds.PLUGIN) && suspended.add(table.name())) {
+            reconfigure();
+        }
+    }
+
+    void removeSuspension(SuspendedTable table) {
+        if (table.plugin().equals(LinkIds.PLUGIN) && suspended.remove(table.name())) {
+            reconfigure();
+        }
+    }
+
+    /** A suspended link or grant is disabled. */
+    @Override
+    protected Map<String, Object> effective(Map<String, Object> properties) {
+        Map<String, Object> effective = new HashMap<>(properties);
+        properties.forEach((key, value) -> {
+            if (key.matches("(links|grants)\\.\\d+\\.name") && suspended.contains(value.toString())) {
+                effective.put(key.replace(".name", ".enable"), false);
+            }
+        });
+        return effective;
     }
 
     @Override

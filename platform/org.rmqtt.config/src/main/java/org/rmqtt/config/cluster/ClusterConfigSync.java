@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -52,7 +53,7 @@ import org.rmqtt.support.toml.Canonical;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the cluster's configuration to this node, and this node's changes to the cluster. It is idle on a single node. */
+/** Brings the cluster's configuration to this node, and this node's changes to the cluster. On a single node it only revokes tables. */
 @Component(
         immediate = true,
         service = {ClusterConfig.class, ClusterSettings.class, AlarmSource.class})
@@ -76,6 +77,8 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     private final WithdrawalWatch edits;
     private final Revisions revisions;
     private final PendingRevocations revocations;
+    private final SuspendedTables suspended;
+    private final AtomicBoolean hasLocalTimer = new AtomicBoolean();
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(daemon("rmqtt-cluster-config"));
 
@@ -109,8 +112,10 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
         this.log = log;
         this.node = node;
         barrier = new EventBarrier(context, admin);
+        suspended = new SuspendedTables(context);
         builtIn = List.of(
-                new SettingsScope(node, keys, this::localKeys), new PluginsScope(node, () -> registry, barrier));
+                new SettingsScope(node, keys, this::localKeys, suspended::suspend),
+                new PluginsScope(node, () -> registry, barrier));
         applier = new Applier(Path.of(context.getProperty("rmqtt.data.dir")));
         drift = new DriftWatch(this::scopes, this::localKeys, thread);
         edits = new WithdrawalWatch(log, this::scopes, applier, thread);
@@ -135,6 +140,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     void deactivate() {
         thread.shutdownNow();
         revoker.shutdownNow();
+        suspended.close();
         openGate();
     }
 
@@ -182,17 +188,17 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     }
 
     private void every(long millis, Runnable task) {
-        timers.add(thread.scheduleWithFixedDelay(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (RuntimeException e) {
-                        LOG.debug("A plug-in stopped while its configuration was inspected", e);
-                    }
-                },
-                millis,
-                millis,
-                TimeUnit.MILLISECONDS));
+        timers.add(thread.scheduleWithFixedDelay(guarded(task), millis, millis, TimeUnit.MILLISECONDS));
+    }
+
+    private static Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.debug("A plug-in stopped while its configuration was inspected", e);
+            }
+        };
     }
 
     private synchronized void openGate() {
@@ -235,7 +241,24 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
                 offered.forEach(scope -> applier.applyAll(scope, version, entries, localKeys()));
             }
         }
+        resumeTables();
         openGate();
+    }
+
+    /** Ends a suspension only after the plug-in has received the settings that replace it. */
+    private void resumeTables() {
+        List<String> keys = revocations.resumable(
+                applier.failures().keySet().stream().anyMatch(key -> key.startsWith(SETTINGS + "/")));
+        if (keys.isEmpty()) {
+            return;
+        }
+        try {
+            barrier.await();
+            keys.forEach(suspended::resume);
+            keys.forEach(revocations::resumed);
+        } catch (IOException e) {
+            LOG.debug("Failed to end the suspension of {}; retrying", keys, e);
+        }
     }
 
     private void apply(ConfigScope scope, long version, Map<String, Entry> entries) {
@@ -388,7 +411,31 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     @Override
     public CompletionStage<Revoked> revokeTable(String author, String plugin, String name, Map<String, ?> properties) {
         String path = SETTINGS + "/" + plugin + "/" + name;
-        return on(revoker, () -> revocations.revokeTable(author, path, settings(plugin, properties), network()));
+        Map<String, String> values = settings(plugin, properties);
+        return on(
+                revoker,
+                () -> values.keySet().stream().allMatch(key -> requiresLog(SETTINGS, key))
+                        ? revocations.revokeTable(author, path, values, network())
+                        : revokeTableHere(author, path, values));
+    }
+
+    /** A single node has no network, and so none of the other timers. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the timer ends with the thread
+    private CompletionStage<Revoked> revokeTableHere(String author, String path, Map<String, String> values) {
+        CompletionStage<Revoked> revoked = revocations.revokeTableHere(author, path, values);
+        thread.execute(this::settleWithoutLog);
+        if (!hasLocalTimer.getAndSet(true)) {
+            thread.scheduleWithFixedDelay(
+                    guarded(this::settleWithoutLog), COMPARE_MILLIS, COMPARE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        return revoked;
+    }
+
+    private void settleWithoutLog() {
+        if (!log.isAvailable()) {
+            revocations.retryTables();
+            resumeTables();
+        }
     }
 
     private synchronized PeerNetwork network() {

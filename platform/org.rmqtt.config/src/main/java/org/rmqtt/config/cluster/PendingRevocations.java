@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig.Revoked;
@@ -41,7 +43,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The revocations that are in effect on this node, and not yet in the log. Each node that has one tries to commit it, so it outlives the
- * node on which it was requested. Confined to one thread, except for {@link #conditions}, {@link #revoke}, {@link #revokeTable} and {@link #answer}.
+ * node on which it was requested. Confined to one thread, except for {@link #conditions}, {@link #revoke}, {@link #revokeTable},
+ * {@link #revokeTableHere} and {@link #answer}.
  */
 final class PendingRevocations {
     static final String SUBJECT = "rmqtt-config.revoke";
@@ -68,6 +71,15 @@ final class PendingRevocations {
 
     /** The versions of those that are committed, by id. They stay pending while this node's replica has the older value. */
     private final Map<Long, Long> committed = new HashMap<>();
+
+    /** The revocations of tables that do not go through the log, by path, until this node has persisted them. */
+    private final Map<String, Revocation> nodeLocal = new HashMap<>();
+
+    /** The latest revocation of each suspended table, by path. */
+    private final Map<String, Revocation> suspended = new HashMap<>();
+
+    /** The alarm texts of the suspended tables whose revocation could not be persisted, by path. */
+    private final NavigableMap<String, String> unpersisted = new ConcurrentSkipListMap<>();
 
     private boolean isLoaded;
     private boolean isUnsaved;
@@ -105,12 +117,23 @@ final class PendingRevocations {
     /** The same for a named table. The keys of {@code values} begin with the plug-in, and have this node's index. */
     CompletionStage<Revoked> revokeTable(
             String author, String path, Map<String, String> values, @Nullable PeerNetwork network) {
+        return revoke(author, path, "", tableChanges(path, values), network);
+    }
+
+    /** The same on this node only, for keys that do not go through the log. It is pending until it is persisted. */
+    CompletionStage<Revoked> revokeTableHere(String author, String path, Map<String, String> values) {
+        Revocation revocation =
+                new Revocation(path, 0, Revocation.UNKNOWN_VERSION, author, "", tableChanges(path, values));
+        return suspendThen(revocation, () -> enforce(nodeLocal.merge(path, revocation, Revocation::followedBy)))
+                .thenApply(failure -> new Revoked(0, failure, Map.of()));
+    }
+
+    private List<Change> tableChanges(String path, Map<String, String> values) {
         Map<String, String> local = scopeOf(path).orElseThrow().values();
         List<Change> changes = new ArrayList<>();
         new TreeMap<>(values)
                 .forEach((key, value) -> changes.add(new Change(SETTINGS + "/" + key, local.get(key), value)));
-        TableNames tables = new TableNames(log.isAvailable() ? log.entries() : Map.of(), local);
-        return revoke(author, path, "", tables.withCompanions(changes), network);
+        return new TableNames(log.isAvailable() ? log.entries() : Map.of(), local).withCompanions(changes);
     }
 
     private CompletionStage<Revoked> revoke(
@@ -157,12 +180,28 @@ final class PendingRevocations {
         if (isInHistory(revocation)) {
             return CompletableFuture.completedFuture("");
         }
-        scopeOf(revocation.path()).ifPresent(scope -> scope.suspend(keyOf(revocation.path())));
-        return CompletableFuture.supplyAsync(() -> isInHistory(revocation) ? "" : accept(revocation), thread)
+        return suspendThen(revocation, () -> isInHistory(revocation) ? "" : accept(revocation));
+    }
+
+    /** Takes the access away at once, and then runs a task that may wait for the disk. */
+    private CompletableFuture<String> suspendThen(Revocation revocation, Supplier<String> task) {
+        suspend(revocation.path());
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            if (!revocation.table().isEmpty()) {
+                                suspended.put(revocation.path(), revocation);
+                            }
+                            return task.get();
+                        },
+                        thread)
                 .applyToEither(
                         new CompletableFuture<String>()
                                 .completeOnTimeout(NOT_PERSISTED, PERSIST_TIMEOUT_SECONDS, TimeUnit.SECONDS),
                         failure -> failure);
+    }
+
+    private void suspend(String path) {
+        scopeOf(path).ifPresent(scope -> scope.suspend(keyOf(path)));
     }
 
     private String accept(Revocation revocation) {
@@ -172,7 +211,10 @@ final class PendingRevocations {
         if (pending.size() >= MAX_PENDING || chars > MAX_CHARS) {
             return "too many revocations await a quorum; repeat this one when the cluster has a quorum";
         }
-        pending.put(revocation.path(), revocation.notBefore(appliedVersion.applyAsLong(revocation.path())));
+        pending.merge(
+                revocation.path(),
+                revocation.notBefore(appliedVersion.applyAsLong(revocation.path())),
+                Revocation::followedBy);
         isUnsaved = true;
         save();
         return failure;
@@ -180,19 +222,70 @@ final class PendingRevocations {
 
     /** Gives the failure, or an empty string. */
     private String enforce(Revocation revocation) {
+        if (!revocation.table().isEmpty()) {
+            return enforceTable(revocation);
+        }
         String path = revocation.path();
         try {
             Optional<ConfigScope> scope = scopeOf(path);
-            if (scope.isPresent() && !revocation.table().isEmpty()) {
-                scope.get()
-                        .apply(TableNames.onNode(revocation.table(), scope.get().values()));
-            } else if (scope.isPresent() && scope.get().values().containsKey(keyOf(path))) {
+            if (scope.isPresent() && scope.get().values().containsKey(keyOf(path))) {
                 scope.get().apply(removal(path));
             }
             return "";
         } catch (IOException | RuntimeException e) {
             return String.valueOf(e.getMessage());
         }
+    }
+
+    private String enforceTable(Revocation revocation) {
+        String path = revocation.path();
+        try {
+            ConfigScope scope = scopeOf(path).orElseThrow();
+            scope.apply(TableNames.onNode(revocation.table(), scope.values()));
+            nodeLocal.remove(path, revocation);
+            unpersisted.remove(path);
+            return "";
+        } catch (IOException | RuntimeException e) {
+            suspend(path);
+            suspended.put(path, revocation);
+            String failure = "The revocation of " + path
+                    + " is in effect but not persisted, so a restart may undo it; retrying: " + e.getMessage();
+            unpersisted.put(path, failure);
+            return failure;
+        }
+    }
+
+    /** Tries again to persist the revocations of tables; called periodically. */
+    void retryTables() {
+        Stream.concat(pending.values().stream(), nodeLocal.values().stream())
+                .filter(each -> unpersisted.containsKey(each.path()))
+                .toList()
+                .forEach(this::enforce);
+    }
+
+    /**
+     * The keys of the suspended tables whose settings on this node have the revocation, or a later version from the log.
+     *
+     * @param isBehind whether this node has failed to apply settings from the log
+     */
+    List<String> resumable(boolean isBehind) {
+        return suspended.values().stream()
+                .filter(each -> !pending.containsKey(each.path()) && !nodeLocal.containsKey(each.path()))
+                .filter(each -> !isBehind || isApplied(each))
+                .map(each -> keyOf(each.path()))
+                .toList();
+    }
+
+    private boolean isApplied(Revocation revocation) {
+        Map<String, String> local = scopeOf(revocation.path()).orElseThrow().values();
+        return TableNames.onNode(revocation.table(), local).entrySet().stream()
+                .allMatch(change -> Objects.equals(change.getValue(), local.get(change.getKey())));
+    }
+
+    /** Forgets a table that was {@link #resumable}. */
+    void resumed(String key) {
+        suspended.remove(SETTINGS + "/" + key);
+        unpersisted.remove(SETTINGS + "/" + key);
     }
 
     /**
@@ -215,7 +308,9 @@ final class PendingRevocations {
                     .toList());
             commitNext();
         }
-        pending.values().forEach(this::enforce);
+        pending.values().stream()
+                .filter(each -> !unpersisted.containsKey(each.path()))
+                .forEach(this::enforce);
         boolean hasReleased = hasReleasedKeys;
         hasReleasedKeys = false;
         return hasReleased;
@@ -257,6 +352,7 @@ final class PendingRevocations {
 
     /** Retries what has failed; called periodically. */
     void tick() {
+        retryTables();
         save();
         if (!pending.isEmpty() && --ticksLeft <= 0) {
             backoffTicks = Math.min(2 * backoffTicks, MAX_BACKOFF_TICKS);
@@ -371,15 +467,20 @@ final class PendingRevocations {
     }
 
     List<Condition> conditions() {
+        List<Condition> all = new ArrayList<>();
         Map.Entry<String, Revocation> first = pending.firstEntry();
-        return first == null || !isOverdue
-                ? List.of()
-                : List.of(
-                        new Condition(
-                                AlarmKind.CONFIGURATION,
-                                "revocations",
-                                "The revocation of " + first.getKey() + (pending.size() > 1 ? " and other keys" : "")
-                                        + " is in effect on this node, but not committed; check that the cluster has a quorum"));
+        if (first != null && isOverdue) {
+            all.add(new Condition(
+                    AlarmKind.CONFIGURATION,
+                    "revocations",
+                    "The revocation of " + first.getKey() + (pending.size() > 1 ? " and other keys" : "")
+                            + " is in effect on this node, but not committed; check that the cluster has a quorum"));
+        }
+        Map.Entry<String, String> failure = unpersisted.firstEntry();
+        if (failure != null) {
+            all.add(new Condition(AlarmKind.CONFIGURATION, "unpersisted revocations", failure.getValue()));
+        }
+        return all;
     }
 
     private Optional<ConfigScope> scopeOf(String path) {

@@ -58,6 +58,15 @@ record Revocation(String path, long id, long version, String author, String befo
         return new Revocation(path, id, Math.max(version, later), author, before, table);
     }
 
+    /** Of two revocations of one path, the one that stays pending: a table that is to be removed must not merely be disabled. */
+    Revocation followedBy(Revocation next) {
+        return next.disables() && !disables() ? this : next;
+    }
+
+    private boolean disables() {
+        return table.stream().anyMatch(change -> !Companion.isCompanion(change.key()) && change.after() != null);
+    }
+
     /** What the log gets. */
     List<Change> changes() {
         return table.isEmpty() ? List.of(new Change(path, nullIfEmpty(before), null)) : table;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,10 +23,12 @@ final class SettingsScope implements ConfigScope {
     private final NodeProperties node;
     private final KeyCatalog keys;
     private final Supplier<LocalKeys> localKeys;
+    private final Consumer<String> suspender;
     private Map<String, Map<String, Object>> source;
     private Map<String, String> values;
 
-    SettingsScope(NodeProperties node, KeyCatalog keys, Supplier<LocalKeys> localKeys) {
+    SettingsScope(NodeProperties node, KeyCatalog keys, Supplier<LocalKeys> localKeys, Consumer<String> suspender) {
+        this.suspender = suspender;
         this.node = node;
         this.keys = keys;
         this.localKeys = localKeys;
@@ -80,6 +83,12 @@ final class SettingsScope implements ConfigScope {
         for (Map.Entry<String, Map<String, Object>> plugin : decode(differing).entrySet()) {
             node.change(KeyCatalog.pid(plugin.getKey()), plugin.getValue());
         }
+    }
+
+    /** The key is a plug-in and the name of one of its tables. */
+    @Override
+    public void suspend(String key) {
+        suspender.accept(key);
     }
 
     /** A named table that loses all its replicated keys is deleted, so its node-local keys are removed too. */

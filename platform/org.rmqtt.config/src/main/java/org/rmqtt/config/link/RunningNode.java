@@ -59,9 +59,7 @@ record RunningNode(
             throws IOException {
         if (!cluster.requiresLog(ClusterConfig.SETTINGS, plugin + "/")) {
             String place = node.changeWithSecrets(KeyCatalog.pid(plugin), edit.apply(values(plugin)));
-            if (listsCluster()) {
-                warnings.add("the cluster does not replicate this configuration now, so only this node was changed");
-            }
+            warnIfUnreplicated(warnings);
             return place;
         }
         return applied(await(cluster.update(author, plugin, () -> edit.apply(values(plugin)))), warnings);
@@ -71,7 +69,13 @@ record RunningNode(
     public String remove(String plugin, String name, UnaryOperator<Map<String, Object>> edit, List<String> warnings)
             throws IOException {
         if (!cluster.requiresLog(ClusterConfig.SETTINGS, plugin + "/")) {
-            return change(plugin, edit, warnings);
+            String failure = await(cluster.revokeTable(author, plugin, name, edit.apply(values(plugin))))
+                    .localFailure();
+            if (!failure.isEmpty()) {
+                warnings.add(failure);
+            }
+            warnIfUnreplicated(warnings);
+            return "the configuration of this node";
         }
         Map<String, Object> changes = new HashMap<>(edit.apply(values(plugin)));
         changes.keySet().removeIf(key -> !cluster.requiresLog(ClusterConfig.SETTINGS, plugin + "/" + key));
@@ -102,6 +106,12 @@ record RunningNode(
     @Override
     public Optional<String> backlog(String plugin, String grant) {
         return backlogs.of(grant);
+    }
+
+    private void warnIfUnreplicated(List<String> warnings) {
+        if (listsCluster()) {
+            warnings.add("the cluster does not replicate this configuration now, so only this node was changed");
+        }
     }
 
     private boolean listsCluster() {

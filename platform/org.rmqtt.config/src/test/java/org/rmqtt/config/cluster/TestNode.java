@@ -38,7 +38,7 @@ final class TestNode implements NodeProperties {
     private final Path data;
     private final Log log;
     private final SettingsScope scope =
-            new SettingsScope(this, (name, key, value) -> Section.plain(value), () -> LOCAL);
+            new SettingsScope(this, (name, key, value) -> Section.plain(value), () -> LOCAL, table -> {});
     private ConfigFiles files;
     private ConfigStore store;
     private Applier applier;

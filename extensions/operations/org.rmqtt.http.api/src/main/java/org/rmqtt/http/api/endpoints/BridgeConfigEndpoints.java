@@ -41,12 +41,19 @@ public record BridgeConfigEndpoints(
     private void offer(String query, BiFunction<SavedBridge, JsonObject, JsonObject> edit) {
         queries.offer(query, with -> {
             String plugin = with.get("plugin").getAsString();
-            return CompletableFuture.supplyAsync(
-                            () -> find(plugin, with.get("name").getAsString()), executor)
+            String name = with.get("name").getAsString();
+            boolean revokes = plugin.equals(LinkIds.PLUGIN)
+                    && (query.equals(DELETE) || onlyDisables(with.getAsJsonObject("keys")));
+            return CompletableFuture.supplyAsync(() -> find(plugin, name), executor)
                     .thenApply(bridge -> bridge.withPrefix(edit.apply(bridge, with.getAsJsonObject("keys"))))
-                    .thenCompose(keys ->
-                            queries.ask(queries.self(), "plugin.set", Json.of("plugin", plugin, "config", keys)));
+                    .thenCompose(keys -> revokes
+                            ? changes.revokeTableHere(plugin, name, keys)
+                            : queries.ask(queries.self(), "plugin.set", Json.of("plugin", plugin, "config", keys)));
         });
+    }
+
+    private static boolean onlyDisables(JsonObject keys) {
+        return keys.equals(Json.of("enable", false));
     }
 
     private SavedBridge find(String plugin, String name) {
@@ -78,7 +85,7 @@ public record BridgeConfigEndpoints(
         String plugin = request.path("plugin");
         SavedBridge bridge = find(plugin, request.path("name"));
         JsonObject keys = request.object().json();
-        if (keys.equals(Json.of("enable", false)) && isReplicatedLink(plugin, bridge)) {
+        if (onlyDisables(keys) && isReplicatedLink(plugin, bridge)) {
             return changes.revokeTable(request.caller(), plugin, request.path("name"), bridge.withPrefix(keys));
         }
         return keys.keySet().stream().allMatch(isShared(plugin, bridge))

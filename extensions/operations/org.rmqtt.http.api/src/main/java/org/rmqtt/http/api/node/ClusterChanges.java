@@ -35,6 +35,7 @@ public final class ClusterChanges {
     private static final String LOAD = "plugin.load";
     private static final String UNLOAD = "plugin.unload";
     private static final String PERSIST = "persist";
+    private static final String ANONYMOUS = "(API)";
     private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(4);
 
     private final NodeQueries queries;
@@ -114,6 +115,14 @@ public final class ClusterChanges {
     public CompletionStage<Reply> revokeTable(Caller caller, String plugin, String name, JsonObject values) {
         return reportRevoked(CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
                 .thenCompose(changes -> config().revokeTable(author(caller), plugin, name, changes)));
+    }
+
+    /** This node's part of such a change, if it is made {@linkplain #onEachNode on each node}. */
+    public CompletionStage<JsonElement> revokeTableHere(String plugin, String name, JsonObject values) {
+        return CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
+                .thenCompose(changes -> config().revokeTable(ANONYMOUS, plugin, name, changes))
+                .thenApply(outcome ->
+                        outcome.localFailure().isEmpty() ? Json.of() : EachNode.unpersisted(outcome.localFailure()));
     }
 
     private CompletionStage<Reply> reportRevoked(CompletionStage<ClusterConfig.Revoked> revoked) {
@@ -206,7 +215,7 @@ public final class ClusterChanges {
     }
 
     private static String author(Caller caller) {
-        return caller.name().isEmpty() ? "(API)" : caller.name();
+        return caller.name().isEmpty() ? ANONYMOUS : caller.name();
     }
 
     private CompletionStage<Reply> report(CompletionStage<Long> commit) {
@@ -220,7 +229,9 @@ public final class ClusterChanges {
                     throw cause instanceof ApiException known
                             ? known
                             : new ApiException(
-                                    cause instanceof IllegalArgumentException ? statusIfInvalid : Failures.status(cause),
+                                    cause instanceof IllegalArgumentException
+                                            ? statusIfInvalid
+                                            : Failures.status(cause),
                                     Failures.reason(cause));
                 })
                 .thenComposeAsync(
