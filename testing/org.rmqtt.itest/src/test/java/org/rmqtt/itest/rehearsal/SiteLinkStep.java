@@ -76,11 +76,11 @@ final class SiteLinkStep {
         } finally {
             branch.destroyForcibly().waitFor();
         }
-        SettingSteps.setOnAll(stage, PLUGIN, Map.of("grants.0.enable", false));
+        node.call("DELETE", "/bridges/" + PLUGIN + "/" + name, null);
+        // the queue of a removed grant ends when it is empty
+        node.api().await("/clients/$tenant/acme/$link/" + name, answer -> answer.status() == 404);
         node.call("PUT", "/plugins/all/" + PLUGIN + "/unload", null);
-        for (String clientId : List.of(name, "$link/" + name)) {
-            node.call("DELETE", "/clients/$tenant/acme/" + clientId, null);
-        }
+        node.call("DELETE", "/clients/$tenant/acme/" + name, null);
     }
 
     private static Process startBranch(Site site, String name, Node node) throws Exception {
