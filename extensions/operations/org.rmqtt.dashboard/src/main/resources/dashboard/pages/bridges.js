@@ -20,12 +20,13 @@ const isAccepted = (row) => row.refused === undefined;
 function buttons(row) {
   const path = "/bridges/" + row.plugin + "/" + encodeURIComponent(row.name);
   const turn = row.state === "paused" ? "Resume" : "Pause";
+  const isEnabled = row.state !== "disabled";
   const question = t("Purge the queue of {0}? {1} queued messages will never be delivered.", row.name, number(row.queue_messages));
   const deletion = t("Delete the bridge {0} on all nodes? {1} queued messages will not be delivered.", row.name, number(row.queue_messages));
   return actions(
     may("administer") && Boolean(kindOf(row.plugin)) && button("Edit", () => editBridge(row, path)),
-    button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
-    button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
+    isEnabled && button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
+    isEnabled && button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
     row.queue_messages > 0 && backlogLink({ plugin: row.plugin, name: row.name }),
     row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
     row.queue_messages > 0 && !isAccepted(row) && skipButton(path),

@@ -22,7 +22,9 @@ public interface BridgeControl {
         /** The other side does not answer or does not take it; it is tried again. */
         DOWN,
         /** An operator has paused it. */
-        PAUSED
+        PAUSED,
+        /** A link or grant with {@code enable = false}, which keeps its queue. */
+        DISABLED
     }
 
     /**

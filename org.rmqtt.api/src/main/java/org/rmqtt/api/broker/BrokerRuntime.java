@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -73,6 +74,14 @@ public interface BrokerRuntime {
      * until it is too old.
      */
     void retireFeeds(String prefix);
+
+    /**
+     * Completes when this node routes messages as the open feeds with this prefix say, and none to the retired ones. Fails after about 4 s.
+     *
+     * @param retired the names of the feeds that this node has just closed and {@linkplain #retireFeeds retired}
+     * @param isOnAllNodes whether all nodes make the same change, so that no other node is going to open the retired feeds
+     */
+    CompletionStage<Void> whenFeedsApplied(String prefix, Set<String> retired, boolean isOnAllNodes);
 
     /** The queues of site links. */
     LinkQueues linkQueues();

@@ -3,6 +3,7 @@ package org.rmqtt.api.config;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -83,6 +84,11 @@ public interface ClusterConfig {
 
     /** Completes when this node has applied a version, and all later ones that it has received; fails with the reason if it cannot. */
     CompletionStage<Void> whenApplied(long version);
+
+    /** Completes when the plug-ins of this node have received all changes of its configuration so far, also outside a cluster. */
+    default CompletionStage<Void> whenDelivered() {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** Begins to record the changes that the caller is about to make to Config Admin. */
     Edit edit(String author);

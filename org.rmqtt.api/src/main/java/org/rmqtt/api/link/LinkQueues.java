@@ -43,6 +43,9 @@ public interface LinkQueues {
      */
     void configure(Collection<Grant> grants, Set<String> disabledLinks);
 
+    /** Completes when the queues that this node owns follow its grants, and all nodes know their new routes. Fails after about 4 s. */
+    CompletionStage<Void> whenApplied();
+
     /** The queue of a grant, on whatever node; empty if its link has never connected. Of several tenants, that which connected last. */
     CompletionStage<Optional<Status>> status(String name);
 
@@ -52,4 +55,10 @@ public interface LinkQueues {
      * @return completes with their number; fails with an {@link IllegalStateException} while the queue is being recovered
      */
     CompletionStage<Long> purge(String name);
+
+    /** The part that this node owns of the queue of a disabled link or grant. */
+    CompletionStage<Feed.Queue> disabledQueue(String name, boolean isGrant);
+
+    /** As {@link #purge}, for a disabled link or grant. */
+    CompletionStage<Long> purgeDisabled(String name, boolean isGrant);
 }

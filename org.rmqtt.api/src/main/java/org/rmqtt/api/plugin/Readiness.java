@@ -1,5 +1,6 @@
 package org.rmqtt.api.plugin;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -17,6 +18,15 @@ public interface Readiness {
 
     /** Completes when the plug-in is of use; fails when it will not be as things are. */
     CompletionStage<Void> ready();
+
+    /**
+     * Completes when the settings that the plug-in has received are in effect on this node, and fails if that times out. Any thread.
+     *
+     * @param isOnAllNodes whether the last edit was made for the whole cluster, and has arrived at each reachable node
+     */
+    default CompletionStage<Void> whenApplied(boolean isOnAllNodes) {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** What keeps it from being of use at this moment, in words for operators; an empty text if nothing does. Any thread. */
     default String trouble() {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -193,6 +194,11 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public void retireFeeds(String prefix) {
         broker.feeds().retire(prefix);
+    }
+
+    @Override
+    public CompletionStage<Void> whenFeedsApplied(String prefix, Set<String> retired, boolean isOnAllNodes) {
+        return broker.feeds().whenApplied(prefix, Set.copyOf(retired), isOnAllNodes);
     }
 
     @Override

@@ -82,7 +82,12 @@ public final class Feeds {
     private boolean isTicking;
     private boolean hasTicked;
 
-    private record Retiring(String name, Seat seat, boolean isCommon) {}
+    /** A queue is abandoned if all nodes are known to close its feed. */
+    private record Retiring(String name, Seat seat, boolean isCommon, boolean isAbandoned) {
+        Retiring abandoned() {
+            return new Retiring(name, seat, isCommon, true);
+        }
+    }
 
     /** Nothing connects before {@link #begin}. */
     public Feeds(
@@ -278,11 +283,34 @@ public final class Feeds {
                             Duration.ofSeconds(Math.max(1, client.expirySeconds())),
                             false);
                     found.add(new Retiring(
-                            name, seat(client.clientId(), connector(same, Set.of(), batch -> {})), node == 0));
+                            name, seat(client.clientId(), connector(same, Set.of(), batch -> {})), node == 0, false));
                 }
             }
         }
         return found;
+    }
+
+    /** See {@code BrokerRuntime}. */
+    public CompletionStage<Void> whenApplied(String prefix, Set<String> retired, boolean isOnAllNodes) {
+        List<String> clientIds = retired.stream()
+                .flatMap(name -> Stream.of(InnerIds.feed(0, name), InnerIds.feed(self, name)))
+                .toList();
+        return Poll.until(loop, () -> {
+            if (isOnAllNodes) {
+                retiring.replaceAll((id, each) -> retired.contains(each.name) ? each.abandoned() : each);
+            }
+            look();
+            boolean areOpenApplied = open.values().stream()
+                    .allMatch(feed -> !feed.name().startsWith(prefix) || feed.isApplied(isOnAllNodes));
+            return states.read(state -> areOpenApplied
+                    && clientIds.stream()
+                            .allMatch(id -> hasNoRoutesForThisNode(Seat.Seen.of(state, id), isOnAllNodes)));
+        });
+    }
+
+    private boolean hasNoRoutesForThisNode(Seat.Seen queue, boolean isOnAllNodes) {
+        return queue.filters().stream().allMatch(LinkInterest::isSuspended)
+                || (!isOnAllNodes && queue.isOnline() && queue.owner() != self);
     }
 
     void suspendOnRetirement(Set<String> names) {
@@ -379,7 +407,8 @@ public final class Feeds {
         if (suspends && seat.filters().stream().allMatch(LinkInterest::isSuspended)) {
             return true;
         }
-        seat.takeAfter(queue.isCommon && isMember ? ABANDONED_LOOKS : 0);
+        boolean mayBeOpenElsewhere = queue.isCommon && isMember && (!queue.isAbandoned || seat.isAway());
+        seat.takeAfter(mayBeOpenElsewhere ? ABANDONED_LOOKS : 0);
         if (suspends) {
             seat.reconcile(LinkInterest.restrict(seat.filters(), List.of()), this::poke);
             return false;

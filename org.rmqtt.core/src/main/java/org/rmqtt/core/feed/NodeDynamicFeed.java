@@ -49,6 +49,11 @@ final class NodeDynamicFeed extends NodeFeed implements DynamicFeed {
     }
 
     @Override
+    boolean fitsSettings(Set<String> subscriptions) {
+        return restricted(subscriptions).equals(subscriptions);
+    }
+
+    @Override
     void subscribe(Seat current) {
         if (current.isElsewhere()) {
             requests.clear();

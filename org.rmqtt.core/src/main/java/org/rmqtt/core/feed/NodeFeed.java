@@ -26,6 +26,9 @@ class NodeFeed implements Feed {
     /** The node that has the content of a vacant queue is given so many looks to take it; each further node as many more. */
     private static final int STEP_LOOKS = 4;
 
+    /** The first look at a new connection may show the state from before it. */
+    private static final int CONFIRMING_LOOKS = 2;
+
     private final Feeds feeds;
     private final FeedSettings settings;
     private final Set<String> filters;
@@ -42,6 +45,10 @@ class NodeFeed implements Feed {
 
     /** The queue that messages are appended to; null while there is none. */
     private volatile Seat target;
+
+    // confined to the loop of Feeds
+    private int appliedLooks;
+    private boolean isReadElsewhere;
 
     NodeFeed(Feeds feeds, FeedSettings settings, Set<String> filters, Function<SessionLoop, FeedConnection> connector) {
         this.feeds = feeds;
@@ -138,6 +145,21 @@ class NodeFeed implements Feed {
         if (isCovered && target != null) {
             ready.complete(null);
         }
+        isReadElsewhere = current.isElsewhere();
+        if (appliedLooks < CONFIRMING_LOOKS) {
+            boolean isRead = current.isSubscribed() || current.isElsewhere();
+            appliedLooks = isRead && fitsSettings(Set.copyOf(current.filters())) ? appliedLooks + 1 : 0;
+        }
+    }
+
+    /** Whether a queue with these subscriptions gets the messages that the settings name, and no others. */
+    boolean fitsSettings(Set<String> subscriptions) {
+        return subscriptions.equals(filters);
+    }
+
+    /** Whether its settings have taken effect. Those of one node alone have no effect while another node reads the feed. */
+    boolean isApplied(boolean isOnAllNodes) {
+        return appliedLooks == CONFIRMING_LOOKS || (!isOnAllNodes && isReadElsewhere);
     }
 
     /** Gives the current queue its filters. */
@@ -201,7 +223,10 @@ class NodeFeed implements Feed {
 
     @Override
     public Feed.Queue queue() {
-        List<Feed.Queue> all = connections().map(FeedConnection::queue).toList();
+        return sum(connections().map(FeedConnection::queue).toList());
+    }
+
+    static Feed.Queue sum(List<Feed.Queue> all) {
         return new Feed.Queue(
                 all.stream().mapToLong(Feed.Queue::messages).sum(),
                 all.stream().mapToLong(Feed.Queue::bytes).sum(),

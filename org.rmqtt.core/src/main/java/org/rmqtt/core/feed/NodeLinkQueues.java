@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -30,6 +31,7 @@ import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
+import org.rmqtt.state.InnerIds;
 
 /** Applies the grants to the link sessions that this node owns, and protects the queues of links on both sides. Thread-safe. */
 public final class NodeLinkQueues implements LinkQueues {
@@ -90,6 +92,28 @@ public final class NodeLinkQueues implements LinkQueues {
                 disabledLinks.stream().map(name -> LinkIds.PLUGIN + "/" + name).collect(Collectors.toSet()));
         Runnable first = isStarted.getAndSet(true) ? () -> reviewAll(false) : this::tick;
         feeds.begun().thenRunAsync(first, context.loop());
+    }
+
+    @Override
+    public CompletionStage<Void> whenApplied() {
+        CompletionStage<Boolean> none = CompletableFuture.completedFuture(true);
+        return Poll.until(
+                context.loop(), () -> localSessions(BrokerState::linkSessions).thenCompose(all -> all.stream()
+                        .map(session -> onLoop(session, () -> applyGrant(session)))
+                        .reduce(none, (one, other) -> one.thenCombine(other, Boolean::logicalAnd))));
+    }
+
+    /** Returns whether the session follows its grant. */
+    private boolean applyGrant(Session session) {
+        review(session, false);
+        return isResident(session)
+                && Objects.requireNonNull(session.outbound().feed().granted()).isApplied();
+    }
+
+    private CompletionStage<List<Session>> localSessions(Function<BrokerState, List<String>> clientIds) {
+        return states.read(state -> sessions(state, clientIds.apply(state)))
+                .thenApply(all ->
+                        all.stream().map(this::local).filter(Objects::nonNull).toList());
     }
 
     private void tick() {
@@ -181,10 +205,32 @@ public final class NodeLinkQueues implements LinkQueues {
 
     @Override
     public CompletionStage<Long> purge(String name) {
+        return purge(state -> state.linkSessions(name));
+    }
+
+    @Override
+    public CompletionStage<Long> purgeDisabled(String name, boolean isGrant) {
+        return purge(state -> clientIds(state, name, isGrant));
+    }
+
+    @Override
+    public CompletionStage<Feed.Queue> disabledQueue(String name, boolean isGrant) {
+        CompletionStage<Feed.Queue> none = CompletableFuture.completedFuture(Feed.Queue.NONE);
+        return localSessions(state -> clientIds(state, name, isGrant)).thenCompose(all -> all.stream()
+                .map(session -> onLoop(
+                        session,
+                        () -> isResident(session) ? session.outbound().feed().view() : Feed.Queue.NONE))
+                .reduce(none, (one, other) -> one.thenCombine(other, (a, b) -> NodeFeed.sum(List.of(a, b)))));
+    }
+
+    private List<String> clientIds(BrokerState state, String name, boolean isGrant) {
+        String feed = LinkIds.PLUGIN + "/" + name;
+        return isGrant ? state.linkSessions(name) : List.of(InnerIds.feed(0, feed), InnerIds.feed(feeds.self(), feed));
+    }
+
+    private CompletionStage<Long> purge(Function<BrokerState, List<String>> clientIds) {
         CompletionStage<Long> none = CompletableFuture.completedFuture(0L);
-        return states.read(state -> sessions(state, state.linkSessions(name))).thenCompose(all -> all.stream()
-                .map(this::local)
-                .filter(Objects::nonNull)
+        return localSessions(clientIds).thenCompose(all -> all.stream()
                 .map(session -> onLoop(session, () -> purge(session)))
                 .reduce(none, (one, other) -> one.thenCombine(other, Long::sum)));
     }

@@ -47,6 +47,9 @@ public final class GrantedQueue {
     private @Nullable Adjusted adjusted;
     private boolean isAdjusting;
 
+    /** How many of its Subscribe commands some node has yet to apply. */
+    private int unconfirmedCommands;
+
     GrantedQueue(Session session, FeedQueue queue) {
         this.session = session;
         this.queue = queue;
@@ -83,6 +86,12 @@ public final class GrantedQueue {
     /** Whether its grant was removed, and it has nothing left to deliver. */
     public boolean isFinished() {
         return isRetired && !session.isOnline() && queue.view().messages() == 0;
+    }
+
+    /** Whether it gets the messages that the last reviewed grant names, from all nodes. Refusing all messages needs no quorum. */
+    public boolean isApplied() {
+        Adjusted target = target();
+        return target == null || !accepts() || (!isAdjusting && unconfirmedCommands == 0 && target.equals(adjusted));
     }
 
     /** Null if the grant is not known, unless the broker rejects publishers: then nothing is dropped meanwhile. */
@@ -177,6 +186,12 @@ public final class GrantedQueue {
         }
         if (target.isOnline() && !target.topics().isEmpty()) {
             // a connected site maintains its subscriptions itself
+            if (adjusted != null && !adjusted.topics().equals(target.topics())) {
+                // but the edit has to apply before the site has subscribed again
+                Map<String, SubscriptionOptions> suspended = new LinkedHashMap<>(interest);
+                suspended.keySet().removeIf(text -> !LinkInterest.isSuspended(text));
+                LinkInterest.restrict(suspended, target.topics()).forEach(interest::putIfAbsent);
+            }
             interest.keySet().removeIf(LinkInterest::isSuspended);
         } else {
             interest = LinkInterest.restrict(interest, target.topics());
@@ -204,6 +219,11 @@ public final class GrantedQueue {
         services().log().submit(command, reply -> session.loop().execute(() -> {
             if (reply instanceof CommandReply.Subscribed subscribed) {
                 session.setSubscriptions(subscribed.total());
+                unconfirmedCommands++;
+                services()
+                        .cluster()
+                        .everywhere()
+                        .whenApplied(subscribed.index(), session.loop(), () -> unconfirmedCommands--);
             } else if (reply instanceof CommandReply.Unsubscribed unsubscribed) {
                 session.setSubscriptions(unsubscribed.total());
             } else {

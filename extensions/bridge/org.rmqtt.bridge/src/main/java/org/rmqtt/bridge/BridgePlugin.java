@@ -51,6 +51,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     /** The running plug-ins whose bridges do not mark loops. */
     private static final Set<BridgePlugin> UNMARKED = ConcurrentHashMap.newKeySet();
 
+    /** An older stop does not belong to the edit that a caller waits for. */
+    private static final Duration RECENT_STOP = Duration.ofSeconds(10);
+
     private static final Duration TEST_TIMEOUT = Duration.ofSeconds(4);
     private static final List<String> TIMEOUT_KEYS = List.of("timeout", "connect_timeout", "connection_timeout");
 
@@ -60,6 +63,12 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private final KeySchema schema;
     private final Map<String, Bridge> running = new ConcurrentHashMap<>();
     private final Map<String, Registered> registered = new ConcurrentHashMap<>();
+
+    /** When an edit has disabled or removed a bridge, by the name of its feed. */
+    private final Map<String, Long> stoppedNanos = new ConcurrentHashMap<>();
+
+    /** Completes when the outdated bridges have ended, and their successors exist. */
+    private volatile CompletableFuture<Void> replaced = CompletableFuture.completedFuture(null);
 
     private final SynchronousBundleListener ending = BridgePlugin::onBundle;
     private BrokerRuntime runtime;
@@ -156,6 +165,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             return;
         }
         configured(schema.read(properties).usable());
+        recordStops(enabled.keySet());
         wanted = enabled;
         if (replacer == null) {
             reconcile(context, Map.of());
@@ -176,6 +186,22 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         }
     }
 
+    private void recordStops(Set<String> enabled) {
+        forgetOldStops();
+        wanted.keySet().forEach(bridge -> stoppedNanos.put(name + "/" + bridge, System.nanoTime()));
+        enabled.forEach(bridge -> stoppedNanos.remove(name + "/" + bridge));
+    }
+
+    private void forgetOldStops() {
+        stoppedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > RECENT_STOP.toNanos());
+    }
+
+    @Override
+    public CompletionStage<Void> whenApplied(boolean isOnAllNodes) {
+        forgetOldStops();
+        return replaced.thenCompose(done -> runtime.whenFeedsApplied(name + "/", stoppedNanos.keySet(), isOnAllNodes));
+    }
+
     /** Ends the bridges that are outdated. A bridge gets seconds to finish, so its successor is started by another thread. */
     private synchronized void reconcile(BundleContext context, Map<String, Meters> before) {
         markRestarting();
@@ -186,8 +212,12 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
                 start(context, before);
             } finally {
                 unregisterStopped();
+                replaced.complete(null);
             }
             return;
+        }
+        if (replaced.isDone()) {
+            replaced = new CompletableFuture<>();
         }
         Map<String, Meters> meters = new HashMap<>(before);
         outdated.forEach((bridge, each) -> meters.put(bridge, each.site().meters()));
@@ -284,6 +314,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         }
         awaitEnd(Map.copyOf(running));
         unregisterStopped();
+        replaced.complete(null);
         stopped();
     }
 

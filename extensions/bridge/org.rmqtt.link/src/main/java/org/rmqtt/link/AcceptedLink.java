@@ -170,10 +170,10 @@ final class AcceptedLink implements BridgeControl {
                         lastErrorMillis,
                         new TreeMap<>(
                                 Map.of("sent", traffic.sent(), "received", traffic.received(), "dropped", dropped)),
-                        gauges()));
+                        gauges(queue)));
     }
 
-    private Map<String, Long> gauges() {
+    static Map<String, Long> gauges(Feed.Queue queue) {
         long ageMillis = queue.oldestMillis() == 0 ? 0 : System.currentTimeMillis() - queue.oldestMillis();
         Map<String, Long> gauges = new LinkedHashMap<>();
         gauges.put("queue_messages", queue.messages());
@@ -205,6 +205,7 @@ final class AcceptedLink implements BridgeControl {
     public synchronized CompletionStage<Void> test() {
         return switch (state) {
             case CONNECTED, STANDBY -> CompletableFuture.completedFuture(null);
+            case DISABLED -> failure("the grant is disabled");
             case PAUSED -> failure("the link is paused; resume it first");
             case CONNECTING -> failure("the other side has never connected; test the link there");
             case DOWN -> failure("the other side is not connected; test the link there");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -83,7 +84,11 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     private AccessControl access;
 
     private record Parts(
-            LinkContext context, Grants grants, RouteListener.Registration routes, SubscriberWatch subscribers) {}
+            LinkContext context,
+            Grants grants,
+            DisabledLinks disabled,
+            RouteListener.Registration routes,
+            SubscriberWatch subscribers) {}
 
     /** Has no links until it is configured. */
     public LinkPlugin() {
@@ -111,7 +116,8 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
                 sweeper,
                 copies);
         Grants grants = new Grants(context, access, bundle);
-        parts = new Parts(context, grants, runtime().watchRoutes(filters), subscribers);
+        DisabledLinks disabled = new DisabledLinks(runtime().linkQueues(), bundle);
+        parts = new Parts(context, grants, disabled, runtime().watchRoutes(filters), subscribers);
         repeat(context.thread(), UPDATE_MILLIS, subscribers::update);
         repeat(
                 context.thread(),
@@ -119,6 +125,9 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
                 () -> filters.update(System.nanoTime(), settings.number("max_filters")));
         repeat(context.thread(), UPDATE_MILLIS, grants::checkNode);
         repeat(context.thread(), CHECK_MILLIS, grants::check);
+        repeat(context.thread(), CHECK_MILLIS, () -> {
+            var unused = disabled.refresh();
+        });
         repeat(context.thread(), REPORT_MILLIS, grants.gate()::reportWithheld);
     }
 
@@ -178,6 +187,15 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         parts.context.copies().configure(LinkKeys.enabled(next, "links"), LinkKeys.enabled(next, "grants"));
         parts.subscribers.configure(LinkKeys.enabled(next, "links"), LinkKeys.enabled(next, "grants"));
         parts.grants.configure(LinkKeys.enabled(next, "grants"));
+        parts.context.thread().execute(() -> parts.disabled.configure(next));
+    }
+
+    /** The last step is queued behind the tasks of {@link #configured}. */
+    @Override
+    public CompletionStage<Void> whenApplied(boolean isOnAllNodes) {
+        return super.whenApplied(isOnAllNodes)
+                .thenCombine(runtime().linkQueues().whenApplied(), (links, grants) -> parts.disabled)
+                .thenComposeAsync(DisabledLinks::refresh, parts.context.thread());
     }
 
     @Override
@@ -187,6 +205,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         parts.routes.close();
         context.sweeper().shutdownNow();
         context.thread().execute(parts.grants::close);
+        context.thread().execute(parts.disabled::close);
         context.thread().execute(parts.subscribers::close);
         context.thread().shutdown();
         try {

@@ -36,7 +36,7 @@ final class StatusReconciler {
                 // every node says this of a grant whose queue does not exist yet
                 case CONNECTING -> new Observed(LinkStatus.DOWN, view.pauseKey().startsWith("links."));
                 case PAUSED -> new Observed(LinkStatus.PAUSED, false);
-                case STANDBY -> ABSENT;
+                case STANDBY, DISABLED -> ABSENT;
             };
         }
     }

@@ -289,6 +289,11 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
                                 thread);
     }
 
+    @Override
+    public CompletionStage<Void> whenDelivered() {
+        return CompletableFuture.runAsync(this::flush, thread);
+    }
+
     private CompletionStage<Void> whenReceived(long version, int polls, Executor executor) {
         return on(executor, () -> {
             if (log.isAvailable() && log.version() >= version) {

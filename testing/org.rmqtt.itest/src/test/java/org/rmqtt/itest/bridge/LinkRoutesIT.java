@@ -176,20 +176,21 @@ class LinkRoutesIT {
         await(side.api, "plant", "state", "paused");
         call(side, "PUT", PATH + "/resume", null, 200);
         call(side, "PUT", PATH, "{\"out\": [\"" + root + "/x\"]}", 200);
-        awaitRoute(side.api, "plant", root + "/y", false);
         publisher.publish(root + "/y", 1, "outside");
-        publisher.publish(root + "/x", 1, "narrowed");
+        assertThat(publisher.publish(root + "/x", 1, "narrowed")).isZero();
         call(side, "PUT", PATH, "{\"enable\": false}", 200);
-        awaitRoute(side.api, "plant", root + "/x", false);
         publisher.publish(root + "/x", 1, "disabled");
+        assertThat(call(side, "GET", PATH, null, 200))
+                .as(() -> side.process.output())
+                .contains("\"disabled\"", "\"queue_messages\":1,");
         call(side, "PUT", PATH, "{\"enable\": true, \"out\": [\"" + root + "/#\"]}", 200);
-        awaitRoute(side.api, "plant", root + "/y", true);
         publisher.publish(root + "/y", 1, "widened");
     }
 
     private static String call(Bridged side, String method, String path, String body, int status) throws Exception {
         Api.Answer answer = side.api.call(method, path, body);
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
+        assertThat(answer.text()).doesNotContain("has not taken effect");
         return answer.text();
     }
 }

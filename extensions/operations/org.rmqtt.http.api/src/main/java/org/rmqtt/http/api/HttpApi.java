@@ -295,7 +295,7 @@ public final class HttpApi implements ConfigurationListener {
                 tasks);
         queries = new NodeQueries(runtime.nodeId(), actions::run, tasks);
         queries.offerAtOnce("history.latest", with -> history.latest());
-        ClusterChanges cluster = new ClusterChanges(queries, () -> clusterConfig, log, plugins, executor);
+        ClusterChanges cluster = new ClusterChanges(queries, () -> clusterConfig, log, plugins, readiness, executor);
         endpoints = new Endpoints(
                 queries,
                 new ClientEndpoints(queries, runtime),

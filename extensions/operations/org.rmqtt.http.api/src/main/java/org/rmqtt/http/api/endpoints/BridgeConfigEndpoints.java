@@ -77,8 +77,9 @@ public record BridgeConfigEndpoints(
     }
 
     private CompletionStage<Reply> onEachNode(String query, Request request, JsonObject keys) {
-        return changes.onEachNode(
-                query, Json.of("plugin", request.path("plugin"), "name", request.path("name"), "keys", keys));
+        String plugin = request.path("plugin");
+        JsonObject with = Json.of("plugin", plugin, "name", request.path("name"), "keys", keys);
+        return changes.barrier().await(changes.onEachNode(query, with), plugin, true);
     }
 
     private CompletionStage<Reply> set(Request request) {

@@ -24,7 +24,8 @@ import org.rmqtt.http.api.node.NodeQueries;
 record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
     private static final String ONE = "/bridges/{plugin}/{name}";
     /** The state of a bridge is the first of these that a node has. */
-    private static final List<String> STATES = List.of("down", "connecting", "connected", "paused", "standby");
+    private static final List<String> STATES =
+            List.of("down", "connecting", "connected", "paused", "standby", "disabled");
 
     private static final NodeRows ROWS = new NodeRows(
             row -> row.get("plugin") + " " + row.get("name"),
@@ -124,8 +125,11 @@ record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
     private CompletionStage<Reply> change(Request request, String what) {
         String plugin = request.path("plugin");
         return nodes(request).thenCompose(nodes -> {
-            Supplier<CompletionStage<Reply>> direct =
-                    () -> new EachNode(queries).change(nodes, node -> queries.ask(node, what, named(request)));
+            Supplier<CompletionStage<Reply>> direct = () -> changes.barrier()
+                    .await(
+                            new EachNode(queries).change(nodes, node -> queries.ask(node, what, named(request))),
+                            plugin,
+                            true);
             if (!nodes.contains(queries.self())) {
                 return direct.get();
             }

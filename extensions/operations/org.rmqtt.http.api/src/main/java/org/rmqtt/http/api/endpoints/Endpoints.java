@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -29,6 +30,7 @@ public final class Endpoints {
             "The node leaves its cluster. Its clients cannot exchange messages with other nodes until the plug-in is started again";
 
     private final NodeQueries queries;
+    private final ClusterChanges changes;
     private final List<Endpoint> all = new ArrayList<>();
 
     public Endpoints(
@@ -40,6 +42,7 @@ public final class Endpoints {
             HistoryReplicas replicas,
             Executor executor) {
         this.queries = queries;
+        this.changes = changes;
         get("", "get_apis", "Lists all endpoints", request -> done(list()));
         node(
                 "brokers",
@@ -333,12 +336,21 @@ public final class Endpoints {
         }
         boolean leavesCluster = what.equals("plugin.unload") && plugin.equals(NodeQueries.RAFT);
         long node = request.node();
-        return json(queries.ask(node, what, with).thenApply(answer -> EachNode.unpersistedReason(answer)
-                        .<JsonElement>map(reason -> Json.of("errors", new NodeAnswers(Map.of(node, reason)).errors()))
-                        .orElse(answer)))
+        return json(queries.ask(node, what, with).thenCompose(answer -> whyNotApplied(node, plugin, what)
+                        .thenApply(late -> EachNode.unpersistedReason(answer)
+                                .or(() -> late)
+                                .<JsonElement>map(
+                                        reason -> Json.of("errors", new NodeAnswers(Map.of(node, reason)).errors()))
+                                .orElse(answer))))
                 .thenApply(reply -> leavesCluster ? reply.withNotice(LEFT_CLUSTER) : reply)
                 .thenApply(reply -> with.get("config") instanceof JsonObject values
                         ? MainTokenInput.warnIfEmpty(plugin, values, reply)
                         : reply);
+    }
+
+    private CompletionStage<Optional<String>> whyNotApplied(long node, String plugin, String what) {
+        return what.equals("plugin.set") || what.equals("plugin.load")
+                ? changes.barrier().await(node, plugin)
+                : CompletableFuture.completedFuture(Optional.empty());
     }
 }

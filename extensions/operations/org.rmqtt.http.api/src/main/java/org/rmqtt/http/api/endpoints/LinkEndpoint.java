@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
@@ -46,6 +47,7 @@ public record LinkEndpoint(BundleContext context, ClusterChanges changes, Execut
                 request.caller().name().isEmpty() ? "(API)" : request.caller().name();
         return changes.authorize(request.caller())
                 .thenApplyAsync(authorized -> grant(author, wanted), executor)
+                .thenCompose(granted -> changes.whenApplied(LinkIds.PLUGIN).thenApply(applied -> granted))
                 .thenApply(granted -> Reply.json(Json.of(
                         "name",
                         wanted.name(),

@@ -17,6 +17,7 @@ import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ScopeLog;
 import org.rmqtt.api.config.SettingsLog;
+import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Caller;
@@ -43,6 +44,7 @@ public final class ClusterChanges {
     private final ScopeLog log;
     private final PluginActions plugins;
     private final Executor executor;
+    private final BridgeEditBarrier barrier;
 
     /** The supplier gives null while there is no cluster configuration; the executor is for what blocks. */
     public ClusterChanges(
@@ -50,12 +52,14 @@ public final class ClusterChanges {
             Supplier<ClusterConfig> config,
             ScopeLog log,
             PluginActions plugins,
+            List<Readiness> readiness,
             Executor executor) {
         this.log = log;
         this.queries = queries;
         this.config = config;
         this.plugins = plugins;
         this.executor = executor;
+        barrier = new BridgeEditBarrier(queries, config, readiness);
         queries.offer(APPLIED, with -> config().whenApplied(with.get("version").getAsLong())
                 .thenApply(done -> Json.of()));
         queries.offer(LOAD, with -> runHere(LOAD, with));
@@ -76,6 +80,20 @@ public final class ClusterChanges {
 
     private ClusterConfig config() {
         return AccessActions.running(config.get(), "org.rmqtt.config");
+    }
+
+    /** For edits that do not go through this class. */
+    public BridgeEditBarrier barrier() {
+        return barrier;
+    }
+
+    /** Waits until a plug-in's committed settings are in effect on each reachable node. */
+    public CompletionStage<Reply> whenApplied(String plugin) {
+        long version = history().stream()
+                .mapToLong(SettingsLog.Revision::version)
+                .max()
+                .orElse(0);
+        return barrier.await(report(CompletableFuture.completedFuture(version)), plugin, version > 0);
     }
 
     /** Whether a key can be changed through the log. */
@@ -113,8 +131,10 @@ public final class ClusterChanges {
 
     /** The same for a change that only takes access away from a named table of a plug-in. */
     public CompletionStage<Reply> revokeTable(Caller caller, String plugin, String name, JsonObject values) {
-        return reportRevoked(CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
-                .thenCompose(changes -> config().revokeTable(author(caller), plugin, name, changes)));
+        CompletionStage<Reply> edit =
+                reportRevoked(CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
+                        .thenCompose(changes -> config().revokeTable(author(caller), plugin, name, changes)));
+        return barrier.await(edit, plugin, true);
     }
 
     /** This node's part of such a change, if it is made {@linkplain #onEachNode on each node}. */
@@ -175,9 +195,10 @@ public final class ClusterChanges {
     public CompletionStage<Reply> configure(Caller caller, String plugin, JsonObject values) {
         if (!isShared(ClusterConfig.SETTINGS, plugin + "/")
                 || !values.keySet().stream().allMatch(key -> isShared(ClusterConfig.SETTINGS, plugin + "/" + key))) {
-            return onEachNode("plugin.set", Json.of("plugin", plugin, "config", values));
+            return barrier.await(onEachNode("plugin.set", Json.of("plugin", plugin, "config", values)), plugin, false);
         }
-        return report(CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
+        CompletionStage<Reply> edit = report(CompletableFuture.supplyAsync(
+                        () -> plugins.changes(plugin, values), executor)
                 .thenCompose(changes -> authorize(caller).thenApply(authorized -> changes))
                 .thenCompose(changes -> {
                     Object token = plugin.equals(ApiSettings.PLUGIN) ? changes.remove(Tokens.MAIN) : null;
@@ -189,10 +210,15 @@ public final class ClusterChanges {
                             : settings.thenCompose(version -> config().change(
                                             author(caller), TokenScope.NAME, TokenScope.ofMain(token.toString())));
                 }));
+        return barrier.await(edit, plugin, true);
     }
 
     /** Starts or stops a plug-in. */
     public CompletionStage<Reply> run(Caller caller, String plugin, boolean isToRun) {
+        return barrier.await(startOrStop(caller, plugin, isToRun), plugin, false);
+    }
+
+    private CompletionStage<Reply> startOrStop(Caller caller, String plugin, boolean isToRun) {
         if (!isToRun) {
             PluginActions.requireStoppable(plugin);
         }
@@ -203,10 +229,27 @@ public final class ClusterChanges {
     }
 
     public CompletionStage<Reply> rollBack(Caller caller, long version) {
-        if (history().stream().noneMatch(revision -> revision.version() == version)) {
-            throw ApiException.missing("version " + version + " is not in the history");
+        SettingsLog.Revision revision = history().stream()
+                .filter(each -> each.version() == version)
+                .findFirst()
+                .orElseThrow(() -> ApiException.missing("version " + version + " is not in the history"));
+        CompletionStage<Reply> edit =
+                report(authorize(caller).thenCompose(authorized -> config().rollBack(author(caller), version)), 409);
+        for (String plugin : editedPlugins(revision)) {
+            edit = barrier.await(edit, plugin, true);
         }
-        return report(authorize(caller).thenCompose(authorized -> config().rollBack(author(caller), version)), 409);
+        return edit;
+    }
+
+    private static List<String> editedPlugins(SettingsLog.Revision revision) {
+        return revision.changes().stream()
+                .map(change -> change.key().split("/", 3))
+                .filter(parts -> parts.length > 1
+                        && List.of(ClusterConfig.SETTINGS, ClusterConfig.PLUGINS)
+                                .contains(parts[0]))
+                .map(parts -> parts[1])
+                .distinct()
+                .toList();
     }
 
     /** The latest revisions, the newest first. */

@@ -71,7 +71,7 @@ class AccessEndpointsTest {
                         null,
                         new AccessActions(null, null, () -> users, Runnable::run),
                         () -> bans,
-                        new ClusterChanges(queries, () -> config, log, null, Runnable::run))
+                        new ClusterChanges(queries, () -> config, log, null, List.of(), Runnable::run))
                 .addTo(all);
         return all.stream()
                 .filter(endpoint -> endpoint.name().equals(name))
