@@ -257,10 +257,14 @@ public final class Feeds {
 
     /** See {@code BrokerRuntime}. */
     public void retire(String prefix) {
+        // by the next look, another edit may have closed one of these to restart it
+        Set<String> inUse = Set.copyOf(open.keySet());
         begun.thenCompose(nothing -> states.read(state -> subscribed(state, prefix)))
                 .thenAcceptAsync(
                         found -> {
-                            found.forEach(each -> retiring.putIfAbsent(each.seat.clientId(), each));
+                            found.stream()
+                                    .filter(each -> !inUse.contains(each.name))
+                                    .forEach(each -> retiring.putIfAbsent(each.seat.clientId(), each));
                             poke();
                         },
                         loop);
