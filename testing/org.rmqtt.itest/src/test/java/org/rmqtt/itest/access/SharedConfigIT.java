@@ -267,13 +267,22 @@ class SharedConfigIT {
     }
 
     @Test
-    void aNodeThatWaitsForAQuorumHasItsApi(@TempDir Path other) throws Exception {
+    void aNewNodeThatWaitsForAQuorumAnswersOnlyDiagnostics(@TempDir Path other) throws Exception {
         // the fixture would disable a plug-in that the line does not name
         try (ClusterNodes alone = new ClusterNodes(other, 3)
                 .bootTimeout("10m")
                 .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft'] # and not rmqtt-http-api")) {
             alone.launch(1);
             alone.await(1, "HTTP API listening");
+
+            // with its empty data directory, it cannot know whether the cluster has accounts or another token
+            Api api = new Api(alone.node(1));
+            assertThat(api.get("/cluster").status()).isEqualTo(200);
+            assertThat(List.of(api.get("/clients"), api.post("/backup", "{}"), api.post("/bans", "{}")))
+                    .allSatisfy(answer -> {
+                        assertThat(answer.status()).isEqualTo(503);
+                        assertThat(answer.text()).contains("has not joined");
+                    });
         }
     }
 

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.Hashtable;
@@ -121,6 +122,7 @@ import org.rmqtt.http.api.node.AccessActions;
 import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.Drain;
+import org.rmqtt.http.api.node.FirstJoin;
 import org.rmqtt.http.api.node.GuardedServices;
 import org.rmqtt.http.api.node.Health;
 import org.rmqtt.http.api.node.NodeActions;
@@ -191,6 +193,7 @@ public final class HttpApi implements ConfigurationListener {
     private final Tokens tokens;
     private final TokenChanges tokenChanges;
     private final LoginService logins;
+    private final FirstJoin firstJoin;
     private final ApiGate gate;
     private final Audit audit;
     private final Traces traces;
@@ -318,7 +321,18 @@ public final class HttpApi implements ConfigurationListener {
                 () -> Optional.ofNullable(identityProvider.get()),
                 executor,
                 this::reopen);
-        gate = new ApiGate(tokens, logins::requiresLogin, logins::caller, this::refreshAccess);
+        firstJoin = new FirstJoin(
+                data,
+                log,
+                new ScopeCommitter(log, isRaftListed)::usesLog,
+                this::refreshAccess,
+                List.of(tokens.file(), logins.accountFile()));
+        gate = new ApiGate(
+                tokens,
+                logins::requiresLogin,
+                logins::caller,
+                () -> refreshAccess(Duration.ofSeconds(2)),
+                firstJoin::check);
         new AccountEndpoints(logins).addTo(all);
         alarms = new AlarmBoard(
                 runtime.nodeId(),
@@ -423,22 +437,23 @@ public final class HttpApi implements ConfigurationListener {
         }
     }
 
-    /** Only the main token needs the thread of the cluster configuration, which may be waiting for a disk. */
-    private void refreshAccess() {
+    /** Returns false if the main token may be outdated. It needs the thread of the cluster configuration, which may be waiting for a disk. */
+    private boolean refreshAccess(Duration timeout) {
         ClusterConfig config = clusterConfig;
-        if (config != null) {
-            config.whenApplied(0)
-                    .toCompletableFuture()
-                    .orTimeout(2, TimeUnit.SECONDS)
-                    .exceptionally(failure -> null)
-                    .join();
-        }
+        boolean isApplied = config != null
+                && config.whenApplied(0)
+                        .toCompletableFuture()
+                        .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                        .handle((done, failure) -> failure == null)
+                        .join();
         logins.refresh();
         tokenChanges.refresh();
+        return isApplied;
     }
 
     private void reconcile() {
         try {
+            firstJoin.check();
             logins.reconcile();
             tokenChanges.reconcile();
         } catch (RuntimeException e) {

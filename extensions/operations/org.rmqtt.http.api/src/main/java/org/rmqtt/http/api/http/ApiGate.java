@@ -10,7 +10,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.rmqtt.api.http.RequestOrigin;
 
 /** Authenticates requests by their token or login. While there is neither a token nor an account, it admits local requests only. */
@@ -18,20 +20,28 @@ public final class ApiGate {
     private static final String BEARER = "Bearer ";
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
 
+    /** The endpoints that show why a node has not joined, and nothing of its cluster's clients or configuration. */
+    private static final Pattern DIAGNOSTICS = Pattern.compile(
+            "check_health.*|get_(apis|brokers?|nodes?|cluster|alarms|(node_)?(prometheus|metrics|stats).*)");
+
     private final Tokens tokens;
     private final BooleanSupplier hasAccounts;
     private final Function<UnaryOperator<String>, Optional<Caller>> logins;
     private final Runnable refresh;
+    private final BooleanSupplier hasJoined;
 
     /**
      * @param logins finds the person who is signed in, given the headers of a request
      * @param refresh applies the accounts and tokens that the node has received of the Raft log
+     * @param hasJoined tells whether the node has ever had its cluster's accounts and tokens, and applies them if it can
      */
     public ApiGate(
             Tokens tokens,
             BooleanSupplier hasAccounts,
             Function<UnaryOperator<String>, Optional<Caller>> logins,
-            Runnable refresh) {
+            Runnable refresh,
+            BooleanSupplier hasJoined) {
+        this.hasJoined = hasJoined;
         this.refresh = refresh;
         this.tokens = tokens;
         this.hasAccounts = hasAccounts;
@@ -48,6 +58,19 @@ public final class ApiGate {
         if (!RequestOrigin.isSafe(request.getMethod()) && RequestOrigin.isForeign(request::getHeader)) {
             throw new ApiException(403, "Cross-origin request refused: pages from other origins may not make changes");
         }
+    }
+
+    /** As {@link #check(HttpServletRequest)}, but also throws with status 503 if the node cannot know yet whether the caller may use the endpoint. */
+    Caller check(HttpServletRequest request, Supplier<Endpoint> endpoint) throws IOException {
+        boolean isKnown = hasJoined.getAsBoolean();
+        Caller caller = check(request);
+        if (!isKnown && !DIAGNOSTICS.matcher(endpoint.get().name()).matches()) {
+            throw new ApiException(
+                    503,
+                    "this node has not joined its cluster yet, and so lacks the cluster's accounts and tokens;"
+                            + " its log and GET /api/v1/cluster say why");
+        }
+        return caller;
     }
 
     /**

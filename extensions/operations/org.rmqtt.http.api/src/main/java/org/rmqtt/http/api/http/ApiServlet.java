@@ -60,7 +60,7 @@ public final class ApiServlet extends HttpServlet {
         Scope needed = Scope.READ;
         try {
             if (!PROBES.contains(request.getRequestURI())) {
-                caller = gate.check(request);
+                caller = gate.check(request, () -> find(request));
             }
             Endpoint endpoint = find(request);
             needed = Contract.of(endpoint).scope();
