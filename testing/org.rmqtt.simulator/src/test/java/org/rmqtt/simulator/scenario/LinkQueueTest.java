@@ -261,6 +261,18 @@ class LinkQueueTest extends ClusterScenario {
     }
 
     @Test
+    void anEditDoesNotRetireAFeedThatTheNextEditRestarts() {
+        create(1, SimCluster.Settings.of(1)).start();
+        DynamicFeed feed = dial("a/x");
+        feed.setFilters(Set.of("a/#"));
+        settle();
+        runtime(1).retireFeeds("rmqtt-link/");
+        feed.close();
+        cluster.scheduler().runFor(10_000);
+        assertThat(filters(FEED)).containsExactly("a/x");
+    }
+
+    @Test
     void theDialingSideKeepsItsInterestUntilTheLinkIsRemoved() {
         create(1, SimCluster.Settings.of(1)).start();
         DynamicFeed feed = dial("a/x");
