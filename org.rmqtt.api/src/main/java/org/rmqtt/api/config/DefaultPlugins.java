@@ -29,6 +29,9 @@ public final class DefaultPlugins {
             "rmqtt-auth-sql",
             "rmqtt-tenants");
 
+    /** The plug-ins of this project that keep no client out, but admit operators by a secret in their settings. */
+    public static final List<String> ADMINISTRATION = List.of("rmqtt-http-api");
+
     /** The plug-ins of this project whose jars are not in every distribution. */
     public static final List<String> OPTIONAL =
             List.of("rmqtt-auth-ldap", "rmqtt-auth-sql", "rmqtt-bridge-egress-pulsar", "rmqtt-bridge-ingress-pulsar");

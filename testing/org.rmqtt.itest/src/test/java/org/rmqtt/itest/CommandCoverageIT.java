@@ -144,7 +144,7 @@ class CommandCoverageIT {
         run("cluster finalize", NODE, 0, "is finalized");
         run(
                 "link add",
-                "plant --in up/# --out down/# --prefix plant/ --server localhost --ca authority.pem --output plant.toml --replace"
+                "plant --in up/# --out down/# --prefix plant/ --tenant acme --server localhost --ca authority.pem --output plant.toml --replace"
                         + NODE,
                 0,
                 "of the cluster configuration");

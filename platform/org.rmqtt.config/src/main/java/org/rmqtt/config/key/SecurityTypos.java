@@ -7,20 +7,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.api.config.KeyCatalog;
 
 /** Finds misspelt names of security plug-ins, of their keys, and of the API's token. Ignoring one would leave the broker open, so it is an error. */
 public final class SecurityTypos {
-    /** It does not restrict clients, but its file has the token. */
-    public static final String HTTP_API = "rmqtt-http-api";
-
-    private static final String API_TOKEN = "http_bearer_token";
     private static final Pattern PREFIX = Pattern.compile("^rmqtt[-_. ]*", Pattern.CASE_INSENSITIVE);
 
     private SecurityTypos() {}
 
     /** The security plug-in that a name is, or may be meant to be. */
     public static Optional<String> plugin(String name) {
-        return Stream.concat(DefaultPlugins.SECURITY.stream(), Stream.of(HTTP_API))
+        return Stream.concat(DefaultPlugins.SECURITY.stream(), DefaultPlugins.ADMINISTRATION.stream())
                 .filter(known -> Nearest.isSlip(bare(name), bare(known), 1))
                 .findFirst();
     }
@@ -31,14 +28,16 @@ public final class SecurityTypos {
 
     /** The key, or else the table, that an unknown key may be meant to be; empty if ignoring it is safe. */
     public static Optional<String> key(String plugin, String path, Section section) {
-        if (plugin.equals(HTTP_API)) {
+        List<String> known = section.keys().stream().map(DeclaredKey::name).toList();
+        if (DefaultPlugins.ADMINISTRATION.contains(plugin)) {
             // also below a table header
-            return slip(path.substring(path.lastIndexOf('.') + 1), List.of(API_TOKEN));
+            return slip(
+                    path.substring(path.lastIndexOf('.') + 1),
+                    known.stream().filter(KeyCatalog::isSecret).toList());
         }
         if (!DefaultPlugins.SECURITY.contains(plugin)) {
             return Optional.empty();
         }
-        List<String> known = section.keys().stream().map(DeclaredKey::name).toList();
         List<String> tables = known.stream()
                 .map(SecurityTypos::table)
                 .filter(table -> !table.equals(table(path)))

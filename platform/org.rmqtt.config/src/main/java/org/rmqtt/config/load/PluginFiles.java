@@ -67,7 +67,7 @@ final class PluginFiles {
 
     private static boolean isKnown(String plugin, PluginCatalog catalog) {
         return DefaultPlugins.SECURITY.contains(plugin)
-                || plugin.equals(SecurityTypos.HTTP_API)
+                || DefaultPlugins.ADMINISTRATION.contains(plugin)
                 || CorePlugins.NAMES.contains(plugin)
                 || DefaultPlugins.OPTIONAL.contains(plugin)
                 || catalog.of(plugin) != null;

@@ -23,6 +23,7 @@ class DataFormatsIT {
             "ImportTool",
             "ImportedJournal",
             "FileSender",
+            "FirstJoin",
             "OwnerFile",
             "WholeFile",
             "OperatorRequests",
