@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.tenant.Tenant;
 
 /**
  * The queues of site links. On the accepting side a queue is the session {@code $link/NAME}, which the first connection of the link creates.
@@ -22,8 +23,15 @@ public interface LinkQueues {
      *     the queue accepts nothing, but keeps its messages and its interest
      * @param prefix what the link's topics begin with on this side; the interest follows a change of it
      * @param followsBroker whether the broker's policy for full queues applies instead of that of {@code queue}
+     * @param tenant the name of the link's tenant, or an empty string for none; absent if it may have any
      */
-    record Grant(FeedSettings queue, String prefix, boolean followsBroker) {}
+    record Grant(FeedSettings queue, String prefix, boolean followsBroker, Optional<String> tenant) {
+        /** Whether a session of this link is in the right tenant. Any other has the queue of a removed grant. */
+        public boolean covers(String clientId) {
+            Tenant actual = Tenant.of(clientId);
+            return tenant.isEmpty() || tenant.get().equals(actual == null ? "" : actual.name());
+        }
+    }
 
     /**
      * The queue of an accepted link.

@@ -74,7 +74,7 @@ public final class NodeLinkQueues implements LinkQueues {
         return kind == SessionKind.Client.LINK_SESSION
                 && (grants == null
                         ? client.subscriptionCount() > 0
-                        : grants.containsKey(LinkIds.nameOfSession(client.clientId())));
+                        : GrantedQueue.grantOf(client.clientId(), grants) != null);
     }
 
     private SessionServices services() {

@@ -3,6 +3,7 @@ package org.rmqtt.core.feed;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.rmqtt.api.connection.SessionLoop;
 
@@ -38,7 +39,7 @@ final class Poll {
         } else if (++checks < MAX_CHECKS) {
             loop.schedule(this::check, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         } else {
-            done.completeExceptionally(new IllegalStateException("timeout while waiting for the routes to change"));
+            done.completeExceptionally(new TimeoutException("timeout while waiting for the routes to change"));
         }
     }
 }

@@ -56,10 +56,16 @@ public final class GrantedQueue {
         this.client = new ClientQueuePolicy(session);
     }
 
+    /** The grant of a link's session among those by name; null if it has none. */
+    public static LinkQueues.@Nullable Grant grantOf(String clientId, Map<String, LinkQueues.Grant> grants) {
+        LinkQueues.Grant named = grants.get(LinkIds.nameOfSession(clientId));
+        return named != null && named.covers(clientId) ? named : null;
+    }
+
     /** Takes the limits from this node's grants; returns whether they have changed. */
     boolean readGrant() {
         Map<String, LinkQueues.Grant> grants = services().registry().linkGrants();
-        LinkQueues.Grant next = grants == null ? null : grants.get(LinkIds.nameOfSession(session.clientId()));
+        LinkQueues.Grant next = grants == null ? null : grantOf(session.clientId(), grants);
         isRetired = grants != null && next == null;
         if (next == null || next.equals(grant)) {
             return false;

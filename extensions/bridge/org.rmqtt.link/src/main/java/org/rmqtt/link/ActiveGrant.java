@@ -5,6 +5,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.Table;
@@ -72,10 +73,15 @@ final class ActiveGrant {
         return !hasSecret() && !granted.isEmpty() && granted.equals(username);
     }
 
-    /** A user brings its own tenant, while a secret would open the link in any. Null stands for no tenant. */
+    /** The name of a grant's tenant, or an empty string for none. It is absent if the grant's user brings its own. */
+    static Optional<String> tenantOf(Table grant) {
+        return Optional.of(grant.text("tenant"))
+                .filter(name -> !name.isEmpty() || !grant.text("secret_hash").isEmpty());
+    }
+
+    /** Null stands for no tenant. */
     boolean allows(@Nullable Tenant tenant) {
-        String granted = settings.text("tenant");
-        return (granted.isEmpty() && !hasSecret()) || granted.equals(tenant == null ? "" : tenant.name());
+        return tenantOf(settings).stream().allMatch(name -> name.equals(tenant == null ? "" : tenant.name()));
     }
 
     /** Why its connections must end; empty while it is in effect. */

@@ -33,7 +33,7 @@ final class GrantGate implements LinkGate {
 
     private static final AuthDecision.Deny NO_GRANT = new AuthDecision.Deny(
             ReasonCode.NOT_AUTHORIZED,
-            "rmqtt-link has no grant with this link name and user name; compare name and username of the link with an enabled grant");
+            "rmqtt-link has no grant with this link name and user name; check that the grant exists and is enabled, and that any username is the same");
     private static final AuthDecision.Deny WRONG_SECRET = new AuthDecision.Deny(
             ReasonCode.BAD_USER_NAME_OR_PASSWORD,
             "the link's password does not match secret_hash of its grant; set password to the secret that was generated with the grant");

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -77,13 +78,19 @@ final class LinkCopies {
         isConfigured = true;
     }
 
-    /** For any tenant, since that of a grant is known only once its site has connected. */
     private static List<String> mounted(Table grant, String key) {
+        Optional<String> tenant = ActiveGrant.tenantOf(grant);
         return grant.texts(key).stream()
                 .map(new TopicMapping(null, grant.text("prefix"))::siteToLocal)
                 .filter(Objects::nonNull)
-                .flatMap(topic -> Stream.of(topic, Tenant.ROOT + "+/" + topic))
+                .flatMap(topic -> mounted(topic, tenant))
                 .toList();
+    }
+
+    /** A grant that names no tenant can have any. */
+    private static Stream<String> mounted(String topic, Optional<String> tenant) {
+        return tenant.map(name -> Stream.ofNullable(name.isEmpty() ? topic : new Tenant(name).mount(topic)))
+                .orElseGet(() -> Stream.of(topic, Tenant.ROOT + "+/" + topic));
     }
 
     private boolean isOrphan(Entry copy) {

@@ -53,6 +53,7 @@ final class QueueSettings {
                                 ? WhenFull.REJECT
                                 : WhenFull.DROP_OLDEST),
                 mapping.prefix(),
-                !grant.has("queue.when_full"));
+                !grant.has("queue.when_full"),
+                ActiveGrant.tenantOf(grant));
     }
 }

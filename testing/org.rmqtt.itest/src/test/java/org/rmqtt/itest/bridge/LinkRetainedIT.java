@@ -139,7 +139,12 @@ class LinkRetainedIT {
             awaitRetained(hub, "$tenant/acme/old/%23", "old/own", "old/copy", "old/more");
 
             String plant = grant("plant", BOTH, BOTH) + "prefix = '" + PREFIX + "'\nlinger = '1s'\n";
-            hub.process.secure(PLUGIN, plant + grant("old", "'old/copy'", ""));
+            String narrowed = plant + grant("old", "'old/copy'", "");
+            hub.process.secure(PLUGIN, narrowed);
+            awaitRetained(hub, "$tenant/acme/old/%23", "old/own", "old/copy");
+            hub.process.secure(PLUGIN, narrowed + "tenant = 'globex'\n");
+            awaitRetained(hub, "$tenant/acme/old/%23", "old/own");
+            hub.process.secure(PLUGIN, narrowed + "tenant = 'acme'\n");
             awaitRetained(hub, "$tenant/acme/old/%23", "old/own", "old/copy");
             hub.process.secure(PLUGIN, plant);
             awaitRetained(hub, "$tenant/acme/old/%23", "old/own");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,7 @@ class LinkQueueTest extends ClusterScenario {
     }
 
     private void configure(FeedSettings queue, String prefix) {
-        configure(List.of(new LinkQueues.Grant(queue, prefix, false)));
+        configure(List.of(new LinkQueues.Grant(queue, prefix, false, Optional.empty())));
     }
 
     private void configure(List<LinkQueues.Grant> grants) {
@@ -160,7 +161,7 @@ class LinkQueueTest extends ClusterScenario {
     void aGrantWithoutAPolicyFollowsThatOfTheBroker() {
         startOutage(1, grant(2, "a/#"));
         broker(1).registry().setWhenFull(WhenFull.REJECT);
-        configure(List.of(new LinkQueues.Grant(grant(2, "a/#"), "", true)));
+        configure(List.of(new LinkQueues.Grant(grant(2, "a/#"), "", true, Optional.empty())));
         send("a/x", 0, 3);
         assertThat(sensor.acknowledged()).hasSize(2);
         connect(site, 1);
@@ -242,6 +243,19 @@ class LinkQueueTest extends ClusterScenario {
         assertThat(filters(ID)).isEmpty();
         cluster.scheduler().runFor(30_000);
         assertThat(await(runtime(1).linkQueues().status("site"))).isEmpty();
+    }
+
+    @Test
+    void theQueueInAnotherTenantThanItsGrantsIsThatOfARemovedGrant() {
+        startOutage(1, grant(100, "a/#"));
+        send("a/x", 0, 1);
+        configure(List.of(new LinkQueues.Grant(grant(100, "a/#"), "", false, Optional.of("acme"))));
+        send("a/x", 1, 3);
+        assertThat(queue(1).messages()).isEqualTo(1);
+
+        configure(List.of(new LinkQueues.Grant(grant(100, "a/#"), "", false, Optional.of(""))));
+        send("a/x", 3, 4);
+        assertThat(queue(1).messages()).isEqualTo(2);
     }
 
     private DynamicFeed dial(String... out) {

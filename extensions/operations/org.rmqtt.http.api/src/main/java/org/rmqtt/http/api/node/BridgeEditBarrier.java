@@ -7,8 +7,10 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.link.LinkIds;
@@ -24,6 +26,7 @@ import org.rmqtt.http.api.http.Reply;
 public final class BridgeEditBarrier {
     private static final String QUERY = "plugin.applied";
     private static final String ON_ALL_NODES = "on_all_nodes";
+    private static final String NOT_APPLIED_KEY = "not_applied";
 
     /** Shorter than the timeout of a request between nodes. */
     private static final long TIMEOUT_SECONDS = Failures.PATIENCE_SECONDS - 1;
@@ -43,7 +46,16 @@ public final class BridgeEditBarrier {
         queries.offer(QUERY, with -> awaitHere(
                         with.get("plugin").getAsString(), with.get(ON_ALL_NODES).getAsBoolean())
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .handle((done, failure) -> Json.of("applied", failure == null)));
+                .handle((done, failure) ->
+                        failure == null ? Json.of() : Json.of(NOT_APPLIED_KEY, whyNotApplied(failure))));
+    }
+
+    private static String whyNotApplied(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof TimeoutException
+                ? NOT_APPLIED
+                : "the edit is saved, but this node cannot confirm that it has taken effect: "
+                        + Failures.reason(failure);
     }
 
     private static boolean hasBridges(String plugin) {
@@ -72,15 +84,12 @@ public final class BridgeEditBarrier {
         }
         return queries.ask(node, QUERY, Json.of("plugin", plugin, ON_ALL_NODES, isOnAllNodes))
                 .handle((answer, failure) -> failure == null
-                        ? Optional.of(NOT_APPLIED).filter(reason -> !isApplied(answer))
+                        ? Optional.ofNullable(answer.getAsJsonObject().get(NOT_APPLIED_KEY))
+                                .map(JsonElement::getAsString)
                         // an earlier release cannot tell
                         : Optional.of(Failures.reason(failure))
                                 .filter(reason -> !reason.equals(
                                         NodeQueries.unsupported(QUERY).getMessage())));
-    }
-
-    private static boolean isApplied(JsonElement answer) {
-        return answer.getAsJsonObject().get("applied").getAsBoolean();
     }
 
     /**
