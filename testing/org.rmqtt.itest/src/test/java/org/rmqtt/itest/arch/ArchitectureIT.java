@@ -372,7 +372,7 @@ class ArchitectureIT {
         "core.., state|wire",
         "cluster.grpc.., ''",
         "cluster.raft.., support.file|lib.ratis",
-        "http.api.., support.backup|support.jar|support.hash|support.login|support.link",
+        "http.api.., support.backup|support.file|support.jar|support.hash|support.login|support.link",
         "message.storage.., session.storage|wire",
         "bridge, bridge.settings|expression",
         "bridge.settings, expression"

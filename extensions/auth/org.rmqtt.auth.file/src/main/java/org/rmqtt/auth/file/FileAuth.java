@@ -17,7 +17,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,6 +53,7 @@ import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.security.support.SlowChecks;
+import org.rmqtt.support.file.UnsavedChanges;
 import org.rmqtt.support.hash.HashKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,7 +94,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     private volatile boolean allowsCertificates;
 
     /** Removed users that the password file and the overrides still have. They cannot log in, even if {@link #users} has them. */
-    private final Set<String> unpersisted = ConcurrentHashMap.newKeySet();
+    private final Set<String> unpersisted;
 
     /** Why they could not be removed there; empty if nothing has failed. */
     private volatile String persistFailure = "";
@@ -118,7 +118,9 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     public FileAuth(BundleContext context, Map<String, Object> properties) {
         this.context = context;
         services = new SecurityServices(context, NAME, this);
-        overrides = UserOverrides.in(Path.of(context.getProperty("rmqtt.data.dir")));
+        Path data = Path.of(context.getProperty("rmqtt.data.dir"));
+        overrides = UserOverrides.in(data);
+        unpersisted = UnsavedChanges.removals(data.resolve("config/users"));
         modified(properties);
         toleratesStrangers = users == null;
         scopes = Stream.of(new UserScope(), authorizer.scope())

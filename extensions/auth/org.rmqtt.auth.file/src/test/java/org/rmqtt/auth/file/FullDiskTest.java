@@ -66,6 +66,21 @@ class FullDiskTest {
     }
 
     @Test
+    void anUnpersistedRemovalOutlastsARestartOfThePlugIn() throws IOException {
+        Path obstacle = failWrites(passwd);
+        failWrites(overrides);
+        assertThatIOException().isThrownBy(() -> auth.remove("pump"));
+
+        auth.deactivate();
+        auth = TestAuth.start(directory, passwd);
+        assertThat(auth.all()).containsOnlyKeys("valve");
+
+        Files.delete(obstacle);
+        auth.retryRemovals();
+        assertThat(passwd).content().doesNotContain("pump");
+    }
+
+    @Test
     void aCommittedPasswordReplacesTheOldOneAtOnce() throws IOException {
         Path obstacle = failWrites(passwd);
         failWrites(overrides);

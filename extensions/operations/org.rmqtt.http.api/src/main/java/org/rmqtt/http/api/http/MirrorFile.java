@@ -1,12 +1,15 @@
 package org.rmqtt.http.api.http;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.OwnerFile;
+import org.rmqtt.support.file.UnsavedChanges;
 
 /**
  * Persists an immutable state that is held in memory. The state changes first, so a disk that is full or hangs cannot delay a
@@ -16,23 +19,28 @@ public final class MirrorFile<T> {
     private final Path path;
     private final Supplier<T> current;
     private final Function<T, byte[]> encoder;
-    private volatile T written;
+
+    /** Null while the file is known to be outdated. */
+    private volatile @Nullable T written;
+
     private volatile String failure = "";
 
-    /** {@code initial} is the state that was read from the file. */
+    /** {@code initial} is the state from {@link UnsavedChanges#read}. */
     public MirrorFile(Path path, T initial, Supplier<T> current, Function<T, byte[]> encoder) {
         this.path = path;
         this.current = current;
         this.encoder = encoder;
-        written = initial;
+        written = UnsavedChanges.isBehind(path) ? null : initial;
     }
 
     /** Writes the current state if it has changed. A later call repeats a write that has failed. */
     public synchronized void trySave() {
+        T state = current.get();
         try {
-            write(current.get());
+            write(state);
             failure = "";
         } catch (IOException e) {
+            UnsavedChanges.failed(path, new String(encoder.apply(state), StandardCharsets.UTF_8));
             failure = describe(e);
         }
     }
@@ -60,13 +68,15 @@ public final class MirrorFile<T> {
     }
 
     private void write(T state) throws IOException {
-        if (!state.equals(written)) {
+        T before = written;
+        if (!state.equals(before)) {
             byte[] bytes = encoder.apply(state);
-            if (!Arrays.equals(bytes, encoder.apply(written))) {
+            if (before == null || !Arrays.equals(bytes, encoder.apply(before))) {
                 OwnerFile.write(path, bytes);
             }
             written = state;
         }
+        UnsavedChanges.saved(path);
     }
 
     /** For a backup: writes the current state to a directory, under the file's name, if the file is behind. */

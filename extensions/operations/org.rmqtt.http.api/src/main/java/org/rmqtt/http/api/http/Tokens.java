@@ -2,7 +2,6 @@ package org.rmqtt.http.api.http;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.rmqtt.support.file.UnsavedChanges;
 
 /**
  * The tokens of the API, as hashes in a file. A named one is only ever added and then revoked, so nodes agree whatever the order in
@@ -102,8 +102,9 @@ public final class Tokens {
     public Tokens(Path file, String main, LongSupplier clock) {
         this.clock = clock;
         try {
-            if (Files.exists(file)) {
-                stored = Objects.requireNonNull(Json.GSON.fromJson(Files.readString(file), Stored.class));
+            Optional<String> text = UnsavedChanges.read(file);
+            if (text.isPresent()) {
+                stored = Objects.requireNonNull(Json.GSON.fromJson(text.get(), Stored.class));
             }
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException(

@@ -3,7 +3,6 @@ package org.rmqtt.http.api.login;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.support.file.UnsavedChanges;
 
 /**
  * The content of {@code http-api-accounts}: a JSON array of the accounts in effect. An earlier release ignores the further fields, so
@@ -30,9 +30,9 @@ record AccountFile(AccountState state, boolean isLocked) {
     /** Fails if the file is damaged, because going on without it might open the API. */
     static AccountFile read(Path file) {
         try {
-            return Files.notExists(file)
-                    ? new AccountFile(AccountState.EMPTY, false)
-                    : parse(Json.GSON.fromJson(Files.readString(file), JsonObject[].class));
+            return UnsavedChanges.read(file)
+                    .map(text -> parse(Json.GSON.fromJson(text, JsonObject[].class)))
+                    .orElseGet(() -> new AccountFile(AccountState.EMPTY, false));
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException(
                     "failed to read the account file " + file + "; restore it, or delete it to remove all accounts", e);

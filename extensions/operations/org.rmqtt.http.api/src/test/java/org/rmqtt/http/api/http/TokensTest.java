@@ -52,6 +52,24 @@ class TokensTest {
     }
 
     @Test
+    void anUnpersistedRevocationOutlastsARestartOfThePlugIn() throws IOException {
+        Tokens before = open("a", "m");
+        String secret = create(before, "ci", Scope.OPERATE, 0);
+        Path obstacle = Files.createDirectories(folder.resolve("a.new/occupied"));
+        before.learn(before.revocation("ci"));
+        before.file().trySave();
+        assertThat(before.file().failure()).isPresent();
+
+        Tokens after = open("a", "m");
+        assertThat(after.caller(secret)).isEmpty();
+
+        Files.delete(obstacle);
+        after.file().trySave();
+        Files.copy(folder.resolve("a"), folder.resolve("copy"));
+        assertThat(open("copy", "m").caller(secret)).isEmpty();
+    }
+
+    @Test
     void theMainTokenThatWasSetLastCounts() {
         open("a", "file").replaceMain("api");
         assertThat(open("a", "file").caller("api")).isPresent();

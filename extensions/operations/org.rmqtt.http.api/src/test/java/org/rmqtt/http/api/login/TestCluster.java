@@ -29,6 +29,7 @@ import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.ScopeCommitter;
+import org.rmqtt.support.file.UnsavedChanges;
 import org.rmqtt.test.support.format.Stub;
 
 /** Three nodes' accounts and tokens, with their real files and exchange, on one thread. A model replaces the Raft log. */
@@ -140,6 +141,8 @@ final class TestCluster {
 
         @SuppressWarnings("unchecked")
         void restart() {
+            // a process forgets what it has not persisted
+            FILES.forEach(name -> UnsavedChanges.saved(data.resolve(name)));
             applied = null;
             queries = new NodeQueries(id, (what, with) -> completedFuture(Json.of()), new TaskFigures(null, null));
             ScopeCommitter committer = new ScopeCommitter(this, () -> usesLog);
