@@ -20,14 +20,15 @@ record BanFile(Path path) {
 
     /** What it has; an {@link IllegalArgumentException} says why it cannot be read. */
     List<BanRecord> read() {
-        List<String> lines;
+        String text;
         try {
-            lines = new String(Files.readAllBytes(path), UTF_8).lines().toList();
+            text = new String(Files.readAllBytes(path), UTF_8);
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException e) {
             throw new IllegalArgumentException("failed to read " + path + ": " + e, e);
         }
+        List<String> lines = text.lines().toList();
         if (lines.isEmpty()) {
             throw new IllegalArgumentException(path
                     + ": the ban file is empty, so its bans are lost; restore it, or delete it to start without bans");
@@ -41,6 +42,10 @@ record BanFile(Path path) {
             try {
                 records.add(BanRecord.parse(lines.get(i)));
             } catch (IllegalArgumentException e) {
+                if (i == lines.size() - 1 && !text.endsWith("\n")) {
+                    throw new IllegalArgumentException(
+                            path + ":" + (i + 1) + ": the ban file is truncated; restore it, or delete that line", e);
+                }
                 LOG.error("Skipped invalid ban at {}:{}: {}", path, i + 1, e.getMessage());
             }
         }

@@ -49,6 +49,8 @@ class BansTest {
         assertThat(file.path()).hasContent(whole);
         Files.writeString(file.path(), "rmqtt bans 2\n");
         assertThatThrownBy(file::read).hasMessageContaining("newer release");
+        Files.writeString(file.path(), whole + "clientid thi");
+        assertThatThrownBy(file::read).hasMessageContaining("bans:4: the ban file is truncated");
         Files.writeString(file.path(), "");
         assertThatThrownBy(file::read).hasMessageContaining("is empty");
     }
