@@ -20,7 +20,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 
@@ -87,6 +90,7 @@ final class DriftWatch {
     /** A key counts when it differs twice in a row: a change does not reach all nodes at the same moment. */
     private void report(long node, SortedSet<String> keys) {
         keys.removeIf(local.get()::contains);
+        keys.removeIf(DriftWatch::isConfiguredToken);
         SortedSet<String> lasting = new TreeSet<>(keys);
         lasting.retainAll(Objects.requireNonNullElse(previous.put(node, keys), Set.of()));
         if (lasting.isEmpty()) {
@@ -101,6 +105,15 @@ final class DriftWatch {
                         "node " + node,
                         "Configuration differs from node " + node + ": " + names
                                 + (lasting.size() > MAX_NAMED ? ", and more" : "")));
+    }
+
+    /** The API may have replaced the token of a node's file. Its own scope compares the token that is in effect. */
+    private static boolean isConfiguredToken(String key) {
+        String[] parts = key.split("/", 3);
+        return parts.length == 3
+                && parts[0].equals(ClusterConfig.SETTINGS)
+                && DefaultPlugins.ADMINISTRATION.contains(parts[1])
+                && KeyCatalog.isSecret(parts[2]);
     }
 
     private static byte[] question(Map<String, Fingerprint> own) {

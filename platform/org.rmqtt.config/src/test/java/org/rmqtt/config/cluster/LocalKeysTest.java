@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,18 @@ class LocalKeysTest {
         "acme-exporter/public_key, false"
     })
     void onlyASharedKeyRaisesTheDriftAlarm(String key, boolean isLocal) {
+        assertThat(differs(key)).isNotEqualTo(isLocal);
+        assertThat(LOCAL.contains("settings/" + key)).isEqualTo(isLocal);
+    }
+
+    /** The scope of the tokens compares the one that is in effect. */
+    @Test
+    void theConfiguredTokenOfTheApiRaisesNoDriftAlarm() {
+        assertThat(differs("rmqtt-http-api/http_bearer_token")).isFalse();
+        assertThat(differs("rmqtt-http-api/max_row_limit")).isTrue();
+    }
+
+    private static boolean differs(String key) {
         DriftWatch watch = node(key, "'a'");
         byte[] answer = node(key, "'b'").answer(emptyQuestion());
         PeerNetwork network = Stub.of(
@@ -43,9 +56,7 @@ class LocalKeysTest {
 
         watch.compare(network);
         watch.compare(network);
-
-        assertThat(watch.conditions()).hasSize(isLocal ? 0 : 1);
-        assertThat(LOCAL.contains("settings/" + key)).isEqualTo(isLocal);
+        return !watch.conditions().isEmpty();
     }
 
     /** Otherwise a node of the previous release would report a difference during a rolling update. */
