@@ -378,6 +378,10 @@ public final class HttpApi implements ConfigurationListener {
                 errors,
                 new Hashtable<>(Map.of(BrokerListener.TYPES, ClientErrors.EVENTS.toArray(String[]::new)))));
         logins.refresh();
+        if (!gate.requiresAuthentication() && tokens.named().findAny().isPresent()) {
+            LOG.warn("The HTTP API accepts local requests without authentication, although it has named tokens:"
+                    + " http_bearer_token is not set; check rmqtt-http-api.toml");
+        }
         apply();
         reconciler.scheduleWithFixedDelay(this::reconcile, 0, 1, TimeUnit.SECONDS);
         executor.scheduleWithFixedDelay(replicas::deleteExpired, 1, 1, TimeUnit.HOURS);
