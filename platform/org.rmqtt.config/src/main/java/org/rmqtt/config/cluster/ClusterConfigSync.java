@@ -396,16 +396,18 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
         return (log.isAvailable() || isJoining()) && !localKeys().contains(scope + "/" + key);
     }
 
-    /** Whether the Raft plug-in runs, but the node is not a member. Its values may be outdated then. */
+    /** Whether the Raft plug-in runs or is listed, but the node is not a member. Its values may be outdated then. */
     private boolean isJoining() {
         PluginRegistry plugins = registry;
-        return !log.isAvailable()
-                && !log.isUnsupported()
-                && plugins != null
-                && plugins.plugins().stream()
-                        .anyMatch(view -> DefaultPlugins.providesLog(view.name())
-                                && (view.state() == PluginView.State.ACTIVE
-                                        || view.state() == PluginView.State.FAILED));
+        if (log.isAvailable() || log.isUnsupported()) {
+            return false;
+        }
+        return PluginsScope.listed(node).anyMatch(DefaultPlugins::providesLog)
+                || (plugins != null
+                        && plugins.plugins().stream()
+                                .anyMatch(view -> DefaultPlugins.providesLog(view.name())
+                                        && (view.state() == PluginView.State.ACTIVE
+                                                || view.state() == PluginView.State.FAILED)));
     }
 
     @Override

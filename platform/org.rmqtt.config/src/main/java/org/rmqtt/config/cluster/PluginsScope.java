@@ -52,15 +52,19 @@ final class PluginsScope implements ConfigScope {
                 : List.of();
     }
 
+    /** The plug-ins that start with the node. */
+    static Stream<String> listed(NodeProperties node) {
+        List<String> disabled = list(node, DISABLED);
+        return Stream.concat(DEFAULTS.stream(), list(node, LISTED).stream())
+                .distinct()
+                .filter(name -> !disabled.contains(name));
+    }
+
     @Override
     public synchronized Map<String, String> values() {
         if (node.properties() != source) {
             source = node.properties();
-            List<String> disabled = list(node, DISABLED);
-            values = Stream.concat(DEFAULTS.stream(), list(node, LISTED).stream())
-                    .distinct()
-                    .filter(name -> !disabled.contains(name))
-                    .collect(Collectors.toUnmodifiableMap(name -> name, name -> "true"));
+            values = listed(node).collect(Collectors.toUnmodifiableMap(name -> name, name -> "true"));
         }
         return values;
     }

@@ -286,6 +286,27 @@ class SharedConfigIT {
         }
     }
 
+    @Test
+    void aNodeWhoseRaftPlugInIsStoppedGrantsNothing() throws Exception {
+        change(api(1), "PUT", "/users", "{'username': 'meter', 'password': 'pw'}");
+        assertThat(api(3).call("PUT", "/plugins/3/rmqtt-cluster-raft/unload", null)
+                        .status())
+                .isEqualTo(200);
+        try {
+            assertThat(api(3).call("PUT", "/users", json("{'username': 'guest', 'password': 'pw'}"))
+                            .status())
+                    .isEqualTo(503);
+            assertThat(api(3).call("DELETE", "/users?username=meter", null).text())
+                    .contains("\"pending\":true");
+        } finally {
+            api(3).call("PUT", "/plugins/3/rmqtt-cluster-raft/load", null);
+        }
+        api(1).await(
+                        "/users",
+                        answer -> answer.status() == 200 && !answer.text().contains("meter"));
+        api(3).await("/health/ready", answer -> answer.status() == 200);
+    }
+
     /** Runs after the others, because it restarts two nodes. */
     @Test
     @Order(Integer.MAX_VALUE - 1)
