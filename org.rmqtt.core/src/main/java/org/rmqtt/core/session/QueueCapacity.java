@@ -2,8 +2,10 @@ package org.rmqtt.core.session;
 
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.inbox.Followers;
+import org.rmqtt.core.routing.DrainReserve;
 
 /**
  * How much one session may queue, and who learns that it is full. {@link Outbound} calls it only for messages that cannot be sent at once.
@@ -67,7 +69,20 @@ final class QueueCapacity {
     /** Whether the limits in bytes leave room for a message. */
     boolean admits(Queued entry) {
         return policy().admits(entry)
-                && (quota == null || (!entry.isBestEffort() && rejectsWhenFull()) || quota.admits(entry));
+                && (quota == null
+                        || (!entry.isBestEffort() && rejectsWhenFull())
+                        || quota.admits(entry, quotaExcess(entry)));
+    }
+
+    /** A link is paused only once its messages have nearly used up the quota, so the last one and those in flight may exceed it. */
+    private long quotaExcess(Queued entry) {
+        if (entry.isBestEffort()) {
+            return 0;
+        }
+        if (mayExceedLimit(entry.message())) {
+            return DrainReserve.MAX_BYTES;
+        }
+        return LinkIds.hasCrossed(entry.message().origin()) ? FeedQueue.bytesOf(entry.message()) : 0;
     }
 
     /** A message that is being routed is about to be queued. */

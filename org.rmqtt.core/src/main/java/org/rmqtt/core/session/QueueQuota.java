@@ -41,12 +41,12 @@ final class QueueQuota {
         return max == 0 ? 0 : (double) usage.queuedBytes() / max;
     }
 
-    /** Whether the queue may take a message; reports it if not. */
-    boolean admits(Queued entry) {
+    /** Whether the queue may take a message, if the tenant may exceed its quota by some bytes; reports it if not. */
+    boolean admits(Queued entry, long excessBytes) {
         update();
         TenantUsage usage = services().registry().usage(tenant);
         long max = limit(usage);
-        if (max == 0 || usage.queuedBytes() + FeedQueue.bytesOf(entry.message()) <= max) {
+        if (max == 0 || usage.queuedBytes() + FeedQueue.bytesOf(entry.message()) - excessBytes <= max) {
             return true;
         }
         session.context().counters().add(Counter.TENANT_QUEUE_FULL);

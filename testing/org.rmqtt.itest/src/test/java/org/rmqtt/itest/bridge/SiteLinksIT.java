@@ -64,7 +64,7 @@ class SiteLinksIT {
                 .plugin("rmqtt-queue", "[[queues]]\nname = 'jobs'\ntopic_filter = 't/jobs/+'")
                 .plugin(
                         "rmqtt-tenants",
-                        "allow_without_tenant = true\n[[tenants]]\nname = 'acme'\nlisteners = ['tcp.acme']")
+                        "allow_without_tenant = true\n[[tenants]]\nname = 'acme'\nlisteners = ['tcp.acme']\nmax_queued_bytes = '100KB'")
                 .plugin(
                         PLUGIN,
                         grant("ac", "'t/#'", "'t/#'")
@@ -309,6 +309,25 @@ class SiteLinksIT {
             member.publish("own/down", 1, "inside");
             assertThat(site.take().text()).isEqualTo("inside");
             await(c.api, "acme", "state", "connected");
+        }
+    }
+
+    @Test
+    void aTenantsQuotaSlowsTheLinkAndDropsNothing() throws Exception {
+        List<String> backlog =
+                IntStream.range(0, 20).mapToObj(i -> i + " ".repeat(30_000)).toList();
+        Props slowly = Props.none().number(Props.SESSION_EXPIRY, 60).number(Props.RECEIVE_MAXIMUM, 1);
+        try (Peer site = connect(a, "meter");
+                Peer slow = Peer.of(5, "slow").props(slowly).connect(tenantPort)) {
+            slow.subscribe("own/backlog", 1);
+            awaitRoute(a.api, "acme", "own/backlog", true);
+            for (String text : backlog) {
+                site.publish("own/backlog", 1, text);
+            }
+            c.process.awaitLine(line -> line.contains("Links are slowed for client $tenant/acme/slow"));
+            for (String text : backlog) {
+                assertThat(slow.take().text().strip()).isEqualTo(text.strip());
+            }
         }
     }
 
