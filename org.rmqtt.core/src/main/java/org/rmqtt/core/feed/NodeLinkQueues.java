@@ -185,7 +185,7 @@ public final class NodeLinkQueues implements LinkQueues {
 
     @Override
     public CompletionStage<Optional<Status>> status(String name) {
-        return states.read(state -> sessions(state, state.linkSessions(name))).thenCompose(all -> {
+        return states.read(state -> sessions(state, granted(state, name))).thenCompose(all -> {
             if (all.isEmpty()) {
                 return CompletableFuture.completedFuture(Optional.empty());
             }
@@ -205,7 +205,7 @@ public final class NodeLinkQueues implements LinkQueues {
 
     @Override
     public CompletionStage<Long> purge(String name) {
-        return purge(state -> state.linkSessions(name));
+        return purge(state -> granted(state, name));
     }
 
     @Override
@@ -223,9 +223,18 @@ public final class NodeLinkQueues implements LinkQueues {
                 .reduce(none, (one, other) -> one.thenCombine(other, (a, b) -> NodeFeed.sum(List.of(a, b)))));
     }
 
+    /** The sessions of a link, without those in another tenant than its grant's. */
+    private List<String> granted(BrokerState state, String name) {
+        Map<String, Grant> grants = services().registry().linkGrants();
+        Grant grant = grants == null ? null : grants.get(name);
+        return state.linkSessions(name).stream()
+                .filter(clientId -> grant == null || grant.covers(clientId))
+                .toList();
+    }
+
     private List<String> clientIds(BrokerState state, String name, boolean isGrant) {
         String feed = LinkIds.PLUGIN + "/" + name;
-        return isGrant ? state.linkSessions(name) : List.of(InnerIds.feed(0, feed), InnerIds.feed(feeds.self(), feed));
+        return isGrant ? granted(state, name) : List.of(InnerIds.feed(0, feed), InnerIds.feed(feeds.self(), feed));
     }
 
     private CompletionStage<Long> purge(Function<BrokerState, List<String>> clientIds) {

@@ -251,7 +251,8 @@ class LinkQueueTest extends ClusterScenario {
         send("a/x", 0, 1);
         configure(List.of(new LinkQueues.Grant(grant(100, "a/#"), "", false, Optional.of("acme"))));
         send("a/x", 1, 3);
-        assertThat(queue(1).messages()).isEqualTo(1);
+        assertThat(await(runtime(1).linkQueues().status("site"))).isEmpty();
+        assertThat(await(runtime(1).linkQueues().purge("site"))).isZero();
 
         configure(List.of(new LinkQueues.Grant(grant(100, "a/#"), "", false, Optional.of(""))));
         send("a/x", 3, 4);
