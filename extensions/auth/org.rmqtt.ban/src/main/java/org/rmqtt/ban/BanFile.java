@@ -3,13 +3,12 @@ package org.rmqtt.ban;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.rmqtt.api.config.OwnerFile;
+import org.rmqtt.support.file.UnsavedChanges;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +21,7 @@ record BanFile(Path path) {
     List<BanRecord> read() {
         String text;
         try {
-            text = new String(Files.readAllBytes(path), UTF_8);
-        } catch (NoSuchFileException e) {
-            return List.of();
+            text = UnsavedChanges.read(path).orElse(HEAD + "\n");
         } catch (IOException e) {
             throw new IllegalArgumentException("failed to read " + path + ": " + e, e);
         }
@@ -37,15 +34,15 @@ record BanFile(Path path) {
             throw new IllegalArgumentException(
                     path + ":1: the ban file is corrupt or from a newer release; delete it to start without bans");
         }
+        if (!text.endsWith("\n")) {
+            throw new IllegalArgumentException(path + ":" + lines.size()
+                    + ": the ban file is truncated; restore it, or end its last complete line with a line break");
+        }
         List<BanRecord> records = new ArrayList<>();
         for (int i = 1; i < lines.size(); i++) {
             try {
                 records.add(BanRecord.parse(lines.get(i)));
             } catch (IllegalArgumentException e) {
-                if (i == lines.size() - 1 && !text.endsWith("\n")) {
-                    throw new IllegalArgumentException(
-                            path + ":" + (i + 1) + ": the ban file is truncated; restore it, or delete that line", e);
-                }
                 LOG.error("Skipped invalid ban at {}:{}: {}", path, i + 1, e.getMessage());
             }
         }
@@ -53,6 +50,18 @@ record BanFile(Path path) {
     }
 
     void write(Collection<BanRecord> records) throws IOException {
-        OwnerFile.write(path, (HEAD + "\n" + BanRecord.lines(records)).getBytes(UTF_8));
+        String text = HEAD + "\n" + BanRecord.lines(records);
+        try {
+            OwnerFile.write(path, text.getBytes(UTF_8));
+        } catch (IOException e) {
+            UnsavedChanges.failed(path, text);
+            throw e;
+        }
+        UnsavedChanges.saved(path);
+    }
+
+    /** Whether the last write has failed, perhaps before a restart of the plug-in. {@link #read} then returns its records. */
+    boolean isBehind() {
+        return UnsavedChanges.isBehind(path);
     }
 }

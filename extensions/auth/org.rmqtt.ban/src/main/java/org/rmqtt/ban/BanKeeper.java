@@ -116,6 +116,9 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup 
             if (!isRead) {
                 file.read().forEach(record -> table.put(record, Integer.MAX_VALUE));
                 isRead = true;
+                if (file.isBehind()) {
+                    unwritten = new IOException("the last write before the plug-in's restart has failed");
+                }
             }
             stopListening();
             if (rules.types().length > 0) {

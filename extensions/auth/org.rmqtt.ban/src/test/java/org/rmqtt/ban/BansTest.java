@@ -49,10 +49,26 @@ class BansTest {
         assertThat(file.path()).hasContent(whole);
         Files.writeString(file.path(), "rmqtt bans 2\n");
         assertThatThrownBy(file::read).hasMessageContaining("newer release");
-        Files.writeString(file.path(), whole + "clientid thi");
+        Files.writeString(file.path(), whole + "clientid thief  2000 5 3");
         assertThatThrownBy(file::read).hasMessageContaining("bans:4: the ban file is truncated");
         Files.writeString(file.path(), "");
         assertThatThrownBy(file::read).hasMessageContaining("is empty");
+    }
+
+    @Test
+    void anUnpersistedBanOutlastsARestartOfThePlugIn(@TempDir Path directory) throws IOException {
+        List<BanRecord> bans = List.of(new BanRecord(new Ban(Ban.Kind.CLIENTID, "thief", 2000, ""), 5, 3000));
+        Path path = directory.resolve("bans");
+        Path obstacle = Files.createDirectories(directory.resolve("bans.new/occupied"));
+        assertThatThrownBy(() -> new BanFile(path).write(bans)).isInstanceOf(IOException.class);
+
+        BanFile restarted = new BanFile(path);
+        assertThat(restarted.read()).isEqualTo(bans);
+        assertThat(restarted.isBehind()).isTrue();
+
+        Files.delete(obstacle);
+        restarted.write(bans);
+        assertThat(restarted.isBehind()).isFalse();
     }
 
     private static void pull(BanTable to, BanTable from, long now) {

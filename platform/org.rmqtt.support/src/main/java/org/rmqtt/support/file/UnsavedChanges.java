@@ -1,6 +1,7 @@
 package org.rmqtt.support.file;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -39,7 +40,9 @@ public final class UnsavedChanges {
         if (unsaved != null) {
             return Optional.of(unsaved);
         }
-        return Files.notExists(file) ? Optional.empty() : Optional.of(Files.readString(file));
+        return Files.notExists(file)
+                ? Optional.empty()
+                : Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
     }
 
     /** The names that are still to be removed from a file. The caller modifies this set. */
