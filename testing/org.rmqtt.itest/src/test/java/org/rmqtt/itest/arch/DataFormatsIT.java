@@ -23,7 +23,6 @@ class DataFormatsIT {
             "ImportTool",
             "ImportedJournal",
             "FileSender",
-            "FirstJoin",
             "OwnerFile",
             "WholeFile",
             "OperatorRequests",

@@ -457,7 +457,7 @@ public final class HttpApi implements ConfigurationListener {
 
     private void reconcile() {
         try {
-            firstJoin.check();
+            firstJoin.reconcile();
             logins.reconcile();
             tokenChanges.reconcile();
         } catch (RuntimeException e) {

@@ -33,6 +33,10 @@ public final class MirrorFile<T> {
         written = UnsavedChanges.isBehind(path) ? null : initial;
     }
 
+    public Path path() {
+        return path;
+    }
+
     /** Writes the current state if it has changed. A later call repeats a write that has failed. */
     public synchronized void trySave() {
         T state = current.get();
