@@ -3,6 +3,7 @@ package org.rmqtt.ban;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +22,7 @@ record BanFile(Path path) {
     List<BanRecord> read() {
         String text;
         try {
-            text = UnsavedChanges.read(path).orElse(HEAD + "\n");
+            text = UnsavedChanges.read(path, CodingErrorAction.REPLACE).orElse(HEAD + "\n");
         } catch (IOException e) {
             throw new IllegalArgumentException("failed to read " + path + ": " + e, e);
         }
@@ -36,7 +37,7 @@ record BanFile(Path path) {
         }
         if (!text.endsWith("\n")) {
             throw new IllegalArgumentException(path + ":" + lines.size()
-                    + ": the ban file is truncated; restore it, or end its last complete line with a line break");
+                    + ": the ban file is truncated; restore it, or delete this line and repeat its ban");
         }
         List<BanRecord> records = new ArrayList<>();
         for (int i = 1; i < lines.size(); i++) {

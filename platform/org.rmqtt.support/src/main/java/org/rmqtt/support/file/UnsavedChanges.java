@@ -1,6 +1,8 @@
 package org.rmqtt.support.file;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,15 +36,23 @@ public final class UnsavedChanges {
         return CONTENTS.containsKey(file);
     }
 
-    /** What a file should have, or else what it has; empty if it does not exist. */
+    /** What a file should have, or else what it has; empty if it does not exist. Fails for invalid UTF-8. */
     public static Optional<String> read(Path file) throws IOException {
+        return read(file, CodingErrorAction.REPORT);
+    }
+
+    /** The same, with another treatment of invalid UTF-8. */
+    public static Optional<String> read(Path file, CodingErrorAction onInvalid) throws IOException {
         String unsaved = CONTENTS.get(file);
-        if (unsaved != null) {
-            return Optional.of(unsaved);
+        if (unsaved != null || Files.notExists(file)) {
+            return Optional.ofNullable(unsaved);
         }
-        return Files.notExists(file)
-                ? Optional.empty()
-                : Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+        ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+        return Optional.of(StandardCharsets.UTF_8
+                .newDecoder()
+                .onMalformedInput(onInvalid)
+                .decode(bytes)
+                .toString());
     }
 
     /** The names that are still to be removed from a file. The caller modifies this set. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +25,15 @@ class TokensTest {
         Tokens.Issued issued = tokens.issue(name, scope, millis);
         tokens.add(issued.token());
         return issued.secret();
+    }
+
+    @Test
+    void invalidUtf8IsDamage() throws IOException {
+        create(open("a", "main"), "ci", Scope.READ, 0);
+        Path file = folder.resolve("a");
+        Files.writeString(file, Files.readString(file).replace("\"ci\"", "\"ç\""), StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> open("a", "main")).hasMessageContaining("failed to read the token file");
     }
 
     @Test
