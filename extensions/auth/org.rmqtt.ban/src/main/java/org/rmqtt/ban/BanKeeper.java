@@ -39,6 +39,8 @@ import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.operation.AlarmKind;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.security.AuthDecision;
@@ -52,11 +54,11 @@ import org.slf4j.LoggerFactory;
 /** {@code rmqtt-ban}. One thread changes the table, writes it and talks to other nodes. */
 @Component(
         name = BanKeeper.PID,
-        service = {Bans.class, PluginFigures.class, Backup.class},
+        service = {Bans.class, PluginFigures.class, Backup.class, AlarmSource.class},
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = BanConfig.class)
-public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup {
+public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup, AlarmSource {
     static final String PID = "org.rmqtt.ban";
     private static final String NAME = "rmqtt-ban";
     private static final Logger LOG = LoggerFactory.getLogger(BanKeeper.class);
@@ -88,8 +90,9 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     volatile ClusterConfig config;
 
+    private volatile IOException unwritten;
+
     // confined to the thread
-    private IOException unwritten;
     private boolean isDisconnecting;
     private boolean disconnectsAgain;
 
@@ -388,6 +391,17 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup 
             // a task of its own: one that fails would not be repeated
             thread.execute(others::compare);
         }
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        IOException failure = unwritten;
+        return failure == null
+                ? List.of()
+                : List.of(new Condition(
+                        AlarmKind.CONFIGURATION,
+                        "ban file",
+                        "Bans are not persisted: failed to write " + file.path() + ": " + failure.getMessage()));
     }
 
     @Override

@@ -67,6 +67,21 @@ class LiftThroughLogTest {
     }
 
     @Test
+    void anUnpersistedBanRaisesAnAlarmUntilTheFileIsWritten() throws IOException {
+        Path file = dataDir.resolve("bans");
+        Files.delete(file);
+        Path obstacle = Files.createDirectories(file.resolve("obstacle"));
+        assertThatThrownBy(() -> await(bans.add(Ban.of("username", "mallory", "1h", ""))))
+                .hasMessageContaining("not yet persisted");
+        assertThat(bans.conditions()).singleElement().asString().contains(file.toString());
+
+        Files.delete(obstacle);
+        Files.delete(file);
+        await(bans.add(Ban.of("username", "trudy", "1h", "")));
+        assertThat(bans.conditions()).isEmpty();
+    }
+
+    @Test
     void withoutAQuorumTheBanStays() {
         assertThatThrownBy(() -> await(bans.lift(Ban.Kind.USERNAME, "eve"))).hasMessageContaining("no quorum");
         assertThatThrownBy(() -> await(bans.add(Ban.of("username", "eve", "1h", ""))))
