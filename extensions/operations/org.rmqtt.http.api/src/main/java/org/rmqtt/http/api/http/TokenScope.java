@@ -31,6 +31,13 @@ public final class TokenScope implements ConfigScope {
         return Map.of(Tokens.MAIN, Tokens.hash(secret));
     }
 
+    /** The same, and it revokes the token of this node's configuration. */
+    public static Map<String, String> replaceMain(Tokens tokens, String secret) {
+        Map<String, String> changes = of(tokens.revocationOfConfigured(secret));
+        changes.putAll(ofMain(secret));
+        return changes;
+    }
+
     /** The keys and values of named tokens. A name can be used again after a revocation, so it is not unique. */
     public static Map<String, String> of(List<Tokens.Token> named) {
         Map<String, String> values = new HashMap<>();

@@ -203,6 +203,18 @@ public final class Tokens {
         return stored.standalone && hash.equals(stored.replaced) && !hash.equals(main());
     }
 
+    /**
+     * The configured token as a revoked one, if a new main token replaces it. Through the log, it tells a reinstalled node to refuse that
+     * value in its file.
+     */
+    public List<Token> revocationOfConfigured(String newMain) {
+        String own = configured;
+        long now = Math.max(1, clock.getAsLong());
+        return own.equals(NONE) || own.equals(hash(newMain)) || all().stream().anyMatch(token -> token.hash.equals(own))
+                ? List.of()
+                : List.of(new Token(own, MAIN, Scope.READ, now, 0, now));
+    }
+
     /** Whether no main token works, because a replaced one has returned to the configuration after another edit. */
     public boolean isLocked() {
         return main().equals(LOCKED);
@@ -216,7 +228,9 @@ public final class Tokens {
         if (own.equals(now.replaced) || outlastsItsLine) {
             return now.main;
         }
-        return now.replacedEarlier.contains(own) ? LOCKED : own;
+        boolean isRevoked = !own.equals(now.main)
+                && now.tokens.stream().anyMatch(token -> token.revoked != 0 && token.hash.equals(own));
+        return isRevoked || now.replacedEarlier.contains(own) ? LOCKED : own;
     }
 
     public boolean areRequired() {

@@ -197,19 +197,21 @@ public final class ClusterChanges {
                 || !values.keySet().stream().allMatch(key -> isShared(ClusterConfig.SETTINGS, plugin + "/" + key))) {
             return barrier.await(onEachNode("plugin.set", Json.of("plugin", plugin, "config", values)), plugin, false);
         }
-        CompletionStage<Reply> edit = report(CompletableFuture.supplyAsync(
-                        () -> plugins.changes(plugin, values), executor)
-                .thenCompose(changes -> authorize(caller).thenApply(authorized -> changes))
-                .thenCompose(changes -> {
-                    Object token = plugin.equals(ApiSettings.PLUGIN) ? changes.remove(Tokens.MAIN) : null;
-                    CompletionStage<Long> settings = changes.isEmpty()
-                            ? CompletableFuture.completedFuture(0L)
-                            : config().configure(author(caller), plugin, changes);
-                    return token == null
-                            ? settings
-                            : settings.thenCompose(version -> config().change(
-                                            author(caller), TokenScope.NAME, TokenScope.ofMain(token.toString())));
-                }));
+        CompletionStage<Reply> edit =
+                report(CompletableFuture.supplyAsync(() -> plugins.changes(plugin, values), executor)
+                        .thenCompose(changes -> authorize(caller).thenApply(authorized -> changes))
+                        .thenCompose(changes -> {
+                            Object token = plugin.equals(ApiSettings.PLUGIN) ? changes.remove(Tokens.MAIN) : null;
+                            CompletionStage<Long> settings = changes.isEmpty()
+                                    ? CompletableFuture.completedFuture(0L)
+                                    : config().configure(author(caller), plugin, changes);
+                            return token == null
+                                    ? settings
+                                    : settings.thenCompose(version -> config().change(
+                                                    author(caller),
+                                                    TokenScope.NAME,
+                                                    plugins.mainTokenChange(token.toString())));
+                        }));
         return barrier.await(edit, plugin, true);
     }
 

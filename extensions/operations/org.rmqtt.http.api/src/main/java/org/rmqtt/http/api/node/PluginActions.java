@@ -33,6 +33,7 @@ import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.MainTokenInput;
+import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
 
 /** Looks at plug-ins of this node, starts, stops and reconfigures them. What takes time is done by a thread of its own. */
@@ -212,6 +213,11 @@ public final class PluginActions {
         } catch (ApiException notPersisted) {
             return EachNode.unpersisted(notPersisted.getMessage());
         }
+    }
+
+    /** The change of the cluster configuration that sets the main token. */
+    Map<String, String> mainTokenChange(String secret) {
+        return TokenScope.replaceMain(tokens, secret);
     }
 
     /** The properties that {@link #set} would change, validated against this node's configuration. Blocks. */

@@ -94,6 +94,22 @@ class MainTokenSyncTest {
     }
 
     @Test
+    void aReinstalledNodeRefusesAReplacedTokenInItsFile(@TempDir Path data) {
+        cluster.append(TokenScope.NAME, TokenScope.replaceMain(first.tokens, "api"));
+        applyLog();
+        Tokens reinstalled = new Tokens(data.resolve("tokens"), "of the installation", () -> 1);
+        TokenScope scope = new TokenScope(reinstalled, () -> 1);
+        scope.apply(inLog());
+        assertThat(List.of(first.tokens.main(), reinstalled.main())).containsOnly(Tokens.hash("api"));
+
+        reinstalled.configure("file");
+        assertThat(reinstalled.isLocked()).isTrue();
+
+        scope.apply(TokenScope.replaceMain(first.tokens, "file"));
+        assertThat(reinstalled.main()).isEqualTo(Tokens.hash("file"));
+    }
+
+    @Test
     void aTokenForOneMemberStaysThere() {
         cluster.heal();
         first.tokens.replaceMain("api");
