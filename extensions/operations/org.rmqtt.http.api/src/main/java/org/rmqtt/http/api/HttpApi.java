@@ -119,6 +119,7 @@ import org.rmqtt.http.api.login.LoginService;
 import org.rmqtt.http.api.login.LoginServlet;
 import org.rmqtt.http.api.login.TokenChanges;
 import org.rmqtt.http.api.node.AccessActions;
+import org.rmqtt.http.api.node.AuthenticationMarker;
 import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.Drain;
@@ -194,6 +195,7 @@ public final class HttpApi implements ConfigurationListener {
     private final TokenChanges tokenChanges;
     private final LoginService logins;
     private final FirstJoin firstJoin;
+    private final AuthenticationMarker marker;
     private final ApiGate gate;
     private final Audit audit;
     private final Traces traces;
@@ -327,9 +329,10 @@ public final class HttpApi implements ConfigurationListener {
                 new ScopeCommitter(log, isRaftListed)::usesLog,
                 this::refreshAccess,
                 List.of(tokens.file(), logins.accountFile()));
+        marker = new AuthenticationMarker(data, () -> tokens.areRequired() || logins.requiresLogin());
         gate = new ApiGate(
                 tokens,
-                logins::requiresLogin,
+                () -> logins.requiresLogin() || marker.areCredentialsLost(),
                 logins::caller,
                 () -> refreshAccess(Duration.ofSeconds(2)),
                 firstJoin::check);
@@ -417,6 +420,7 @@ public final class HttpApi implements ConfigurationListener {
             guarded.conditions(alarmSources).forEach(each -> found.add(Finding.of(each)));
             logins.conditions().forEach(each -> found.add(Finding.of(each)));
             tokenChanges.conditions().forEach(each -> found.add(Finding.of(each)));
+            marker.conditions().forEach(each -> found.add(Finding.of(each)));
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;
         };
@@ -457,6 +461,7 @@ public final class HttpApi implements ConfigurationListener {
 
     private void reconcile() {
         try {
+            marker.update();
             firstJoin.reconcile();
             logins.reconcile();
             tokenChanges.reconcile();
@@ -487,6 +492,7 @@ public final class HttpApi implements ConfigurationListener {
             settings = ApiSettings.of(properties);
             boolean wasProtected = gate.requiresAuthentication();
             tokens.configure(settings.token());
+            marker.update();
             if (wasProtected && !gate.requiresAuthentication()) {
                 LOG.warn(
                         "http_bearer_token was removed: the HTTP API now accepts local requests without authentication");
@@ -692,6 +698,7 @@ public final class HttpApi implements ConfigurationListener {
         traces.close();
         reconciler.shutdownNow();
         executor.shutdownNow();
+        marker.update();
         jvm.close();
         LOG.info("HTTP API stopped on node {}", runtime.nodeId());
     }
