@@ -80,6 +80,11 @@ public interface Journal {
         return 0;
     }
 
+    /** When the storage was restored from a backup, in milliseconds since the epoch; 0 for never. Valid after {@link #recover}; any thread. */
+    default long restoredMillis() {
+        return 0;
+    }
+
     /** The heap that the journal uses to locate its records, in bytes. Valid after {@link #recover}; any thread. */
     default long indexBytes() {
         return 0;

@@ -132,6 +132,11 @@ public final class JournalAttachment implements Journal {
     }
 
     @Override
+    public long restoredMillis() {
+        return journal.restoredMillis();
+    }
+
+    @Override
     public long indexBytes() {
         return journal.indexBytes();
     }

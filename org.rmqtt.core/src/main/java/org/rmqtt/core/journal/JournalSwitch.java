@@ -269,6 +269,11 @@ public final class JournalSwitch implements Journal {
     }
 
     @Override
+    public long restoredMillis() {
+        return target.restoredMillis();
+    }
+
+    @Override
     public long indexBytes() {
         return target.indexBytes();
     }

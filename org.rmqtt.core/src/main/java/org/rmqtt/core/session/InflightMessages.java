@@ -16,6 +16,8 @@ import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.core.inbox.Inbox;
+import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.kind.SessionKind;
 
 /**
  * The QoS 1 and 2 messages that have been sent to a client: the receive window, acknowledgements and retransmission. Confined to
@@ -52,6 +54,9 @@ public final class InflightMessages {
 
     /** What has still to be sent again on this connection; null if there is nothing. */
     private ArrayDeque<Inflight> resend;
+
+    /** Null unless the session was recovered after a restore. */
+    private PacketIdRelease idRelease;
 
     InflightMessages(Outbound outbound) {
         this.outbound = outbound;
@@ -92,6 +97,36 @@ public final class InflightMessages {
     /** Nobody knows which packet identifiers the client still holds. */
     void randomizePacketIds() {
         window.beginAnywhere(session().context().env(), maxPacketId());
+    }
+
+    /** The session has been recovered. After a restore, its client may be ahead of it. */
+    void recovered() {
+        JournalAttachment journal =
+                session().context().delivery().persistence().journal().node().current();
+        long restored = journal == null ? 0 : journal.restoredMillis();
+        if (restored != 0
+                && session().kind() == SessionKind.Client.ORDINARY
+                && session().context().env().currentTimeMillis() - restored < PacketIdRelease.PERIOD.toMillis()) {
+            idRelease = new PacketIdRelease(session().loop(), this::releaseUnused, outbound::drain);
+            // after another restart, the new messages must not count as sent within the window of the backup
+            persistSent();
+        }
+    }
+
+    private boolean releaseUnused(int packetId) {
+        if (window.get(packetId) != null) {
+            return false;
+        }
+        outbound.connection().send(new PubRel(packetId));
+        return true;
+    }
+
+    /** Whether the client has forgotten a packet identifier that is not in flight; if not, the queue is drained again when it has. */
+    boolean isReleased(int packetId) {
+        // a PUBREL would duplicate a queued message that the client has received before a restart
+        return idRelease == null
+                || session().inbox().hasUnloadedInflight()
+                || idRelease.isReleased(packetId, capacity, maxPacketId());
     }
 
     /** Whether the window has room for one more message. */
@@ -253,6 +288,9 @@ public final class InflightMessages {
         headroom = null;
         backoff = null;
         resend = null;
+        if (idRelease != null) {
+            idRelease.onDisconnected();
+        }
     }
 
     /** The connection is about to end: nothing more is sent that needs an answer. Returns whether all answers have arrived. */
@@ -483,11 +521,15 @@ public final class InflightMessages {
     /** The client has released a QoS 2 message. */
     public boolean onPubComp(PubComp packet) {
         Inflight inflight = window.get(packet.packetId());
+        boolean completes = inflight != null && inflight.state == InflightState.RELEASED;
+        if (!completes && idRelease != null && idRelease.onPubComp(packet.packetId(), maxPacketId())) {
+            return true;
+        }
         if (inflight == null) {
             timers().duplicateAcknowledged();
             return true;
         }
-        if (inflight.state != InflightState.RELEASED) {
+        if (!completes) {
             return false;
         }
         timers().acknowledged(inflight);

@@ -491,7 +491,8 @@ public final class Outbound {
         return kept == null
                 || kept.packetId() == 0
                 || inflight.window().makePlace(kept.packetId())
-                        && (kept.qos() != QoS.EXACTLY_ONCE || inflight.mayStartQos2())
+                        && (kept.qos() != QoS.EXACTLY_ONCE
+                                || inflight.isReleased(kept.packetId()) && inflight.mayStartQos2())
                         && kept.maySend(this::drain);
     }
 
@@ -556,6 +557,7 @@ public final class Outbound {
                 && inflight.isStarved()
                 && mayWrite(next.qos())
                 && inflight.window().makePlace(entry.packetId())
+                && inflight.isReleased(entry.packetId())
                 && takeToken()) {
             queue.take();
             Inflight reserved = OutboundContent.inflightOf(entry);

@@ -67,6 +67,7 @@ record OutboundContent(Outbound outbound) {
             queue().put(content.evicted());
         }
         window().restore(sent, content.lastPacketId());
+        inflight().recovered();
         sent.forEach(outbound.memory()::sent);
         newer.forEach(queued -> queue().put(persisted(queued.at(outbound.nextPosition(queued.qos())))));
         // a backlog is known only by its numbers, so its QoS 0 messages would push out acknowledged ones

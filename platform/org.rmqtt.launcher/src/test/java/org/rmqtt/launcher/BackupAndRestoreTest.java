@@ -177,6 +177,7 @@ class BackupAndRestoreTest {
                         "etc/plugins/rmqtt-acl.toml",
                         "etc/jars/limit.jar",
                         "var/sessions/1.segment",
+                        "var/sessions/restored",
                         "var/http-api-accounts",
                         "var/third-party/state.db",
                         "var/last-start")
@@ -244,6 +245,7 @@ class BackupAndRestoreTest {
                 .contains("passwd", "plugins/rmqtt-auth-jwt.toml", "jars/later.jar", "data/1/sessions/2.segment");
         restored.keySet().removeIf(name -> name.matches(".*(replaced-.*|last-start)"));
         expected.keySet().removeIf(name -> name.matches(".*(ballast|http-api-logins|last-start)"));
+        expected.put("data/1/sessions/restored", "");
         assertThat(restored).isEqualTo(expected);
     }
 
@@ -350,7 +352,7 @@ class BackupAndRestoreTest {
         zip(Map.of("sessions/7.segment", "earlier", "sessions/node-id", "1\n", "sessions/lock", "12"));
 
         assertThat(run(IN_PLACE + " --force")).contains("from an earlier release");
-        assertThat(files("old/data/1/sessions")).containsOnlyKeys("7.segment", "node-id");
+        assertThat(files("old/data/1/sessions")).containsOnlyKeys("7.segment", "node-id", "restored");
         assertThat(files("old")).containsKeys("data/1/http-api-accounts", "jars/limit.jar", "plugins/rmqtt-acl.toml");
     }
 
@@ -386,7 +388,7 @@ class BackupAndRestoreTest {
 
         Files.delete(path("ssd/1/letter.txt"));
         run(ELSEWHERE);
-        assertThat(files("ssd")).containsOnlyKeys("1/9.segment");
+        assertThat(files("ssd")).containsOnlyKeys("1/9.segment", "1/restored");
 
         write("ssd/1/lock", "");
         assertRefused(ELSEWHERE + " --force", "which the node in @/old/data/1 uses too");

@@ -10,7 +10,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -23,6 +25,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
+import org.rmqtt.itest.fixture.RawClient.Packet;
 import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.test.support.Await;
@@ -155,7 +158,6 @@ class BackupIT {
         assertThat(files(directory.resolve("new/config"))).containsAll(ofInit);
         try (BrokerProcess broker = start("new");
                 Peer back = Peer.of(4, "away").notClean().connect(broker.port())) {
-            assertThat(back.take().text()).isEqualTo("queued");
             assertOnlyNewMessagesAreDelivered(broker, back);
             assertThat(api(broker).get("/bans").text()).contains("mallory");
             assertThat(api(broker).get("/tokens").text()).contains("night-shift");
@@ -176,9 +178,28 @@ class BackupIT {
             beginExchange(meter, 9, "after", "new");
             meter.publish("after", 1, "last");
         }
-        for (String text : List.of("open", "completed", "new", "last")) {
-            assertThat(reader.take().text()).isEqualTo(text);
+        assertThat(takeAfterRelease(reader, 5)).containsExactly("queued", "open", "completed", "new", "last");
+    }
+
+    /** The subscriber holds every packet identifier, as from exchanges after the backup, and discards a new QoS 2 message with a held one. */
+    private static List<String> takeAfterRelease(Peer reader, int count) throws IOException {
+        Set<Integer> released = new HashSet<>();
+        List<String> texts = new ArrayList<>();
+        for (int received = 0; received < count; ) {
+            Packet packet = reader.raw().read();
+            if (packet.type() == 6) {
+                released.add(packet.shortAt(0));
+                reader.ack(7, packet.shortAt(0), 0);
+                continue;
+            }
+            received++;
+            Peer.Delivery delivery = reader.decode(packet);
+            reader.ack(delivery.qos() == 2 ? 5 : 4, delivery.id(), 0);
+            if (delivery.qos() == 1 || delivery.isDup() || released.contains(delivery.id())) {
+                texts.add(delivery.text());
+            }
         }
+        return texts;
     }
 
     /** A file in the place of Ratis' temporary directory stands for a full disk. */

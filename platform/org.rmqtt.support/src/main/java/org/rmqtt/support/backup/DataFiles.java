@@ -21,6 +21,9 @@ public final class DataFiles {
     /** Exists while a restore changes files. A node does not start then, because its accounts or rules may be missing. */
     public static final String INCOMPLETE = "restore-incomplete";
 
+    /** An empty file in a journal, whose modification time is that of its restore. */
+    public static final String RESTORED = "restored";
+
     /** Top-level names that a restore leaves in place; {@code *} is any text. */
     public static final List<String> LOCAL =
             List.of(NODE_LOCK, BACKUP_LOCK, STAGING, INCOMPLETE, "bundles", "log", "lost+found", "replaced-*");
@@ -42,7 +45,7 @@ public final class DataFiles {
     public static final List<String> TEMPORARY = List.of("*.tmp", "*.new", "*.lock", "lock");
 
     /** Names in a journal, and in a directory to which a restore has moved files. */
-    public static final List<String> IN_STORES = List.of("ballast", "*.index", "replaced-*", "lost+found");
+    public static final List<String> IN_STORES = List.of("ballast", RESTORED, "*.index", "replaced-*", "lost+found");
 
     static final String SESSIONS = "sessions";
     static final String MESSAGES = "messages";

@@ -289,6 +289,9 @@ public final class RestorePlan {
                 copies.put(file, entry);
             }
         }
+        if (!archived("sessions/").isEmpty()) {
+            texts.put(sessions.resolve(DataFiles.RESTORED), new byte[0]);
+        }
     }
 
     private boolean isKept(Path file) {

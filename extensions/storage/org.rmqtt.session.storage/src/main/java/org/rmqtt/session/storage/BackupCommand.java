@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
+import org.rmqtt.support.backup.DataFiles;
 
 /** The command {@code backup} of the shell. */
 public final class BackupCommand {
@@ -37,6 +38,7 @@ public final class BackupCommand {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.SYNC);
+                Files.write(target.resolve(DataFiles.RESTORED), new byte[0]);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -1,6 +1,7 @@
 package org.rmqtt.session.storage.disk;
 
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.api.journal.SummaryVisitor;
 import org.rmqtt.api.journal.TimedStore;
+import org.rmqtt.support.backup.DataFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +84,7 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
     private final IoTimer readTimer;
     private final AtomicBoolean isProbing = new AtomicBoolean();
     private volatile String location = "";
+    private volatile long restoredMillis;
     private volatile long mostBytes;
     private Folder folder;
     private Position recovered;
@@ -169,6 +172,7 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
         end();
         folder = opener.open();
         location = folder.where("");
+        restoredMillis = new File(folder.where(DataFiles.RESTORED)).lastModified();
         isRecovering = true;
         store = new SegmentStore(folder, counts, writeTimer);
         try {
@@ -566,6 +570,11 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
     public long losses() {
         SegmentStore open = store;
         return open == null ? 0 : open.losses();
+    }
+
+    @Override
+    public long restoredMillis() {
+        return restoredMillis;
     }
 
     @Override
