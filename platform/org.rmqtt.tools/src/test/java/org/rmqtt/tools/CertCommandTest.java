@@ -410,6 +410,15 @@ class CertCommandTest {
     }
 
     @Test
+    void aRevocationThatCannotBeWrittenSaysThatTheCertificateIsValid() throws Exception {
+        init();
+        cert(0, "issue DIR device pump");
+        Files.createDirectories(root.resolve("crl.pem.new/obstacle"));
+
+        assertThat(cert(1, "revoke DIR pump")).contains("still valid", "crl.pem");
+    }
+
+    @Test
     void revocationNamesAListenerThatDoesNotReadTheCrl() throws Exception {
         init();
         Files.writeString(

@@ -48,6 +48,7 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.security.support.SlowChecks;
+import org.rmqtt.support.file.ExpectedFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +77,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
     private final AccessControl access;
     private final SecurityServices services;
     private final BanFile file;
+    private final ExpectedFile expected;
     private final BanTable table = new BanTable();
     private final ScheduledExecutorService thread = SlowChecks.threads(NAME, 1);
     private final BlockingQueue<Ban> proposed = new LinkedBlockingQueue<>(MAX_PROPOSED);
@@ -102,6 +104,8 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         this.context = context;
         this.access = access;
         file = new BanFile(Path.of(context.getProperty("rmqtt.data.dir"), "bans"));
+        expected = new ExpectedFile(file.path(), "its bans no longer apply");
+        expected.check();
         services = new SecurityServices(context, NAME, this);
         modified(properties);
         lifts = context.registerService(
@@ -144,6 +148,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         lifts.unregister();
         stopListening();
         services.close();
+        thread.execute(expected::check);
         thread.shutdown();
         if (!thread.awaitTermination(UPKEEP_SECONDS, TimeUnit.SECONDS)) {
             LOG.warn("Shutdown timeout: the ban file {} is still being written", file.path());
@@ -386,6 +391,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         if (unwritten != null) {
             write();
         }
+        expected.check();
         BanExchange others = exchange;
         if (others != null) {
             // a task of its own: one that fails would not be repeated
@@ -395,13 +401,11 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
 
     @Override
     public List<Condition> conditions() {
-        IOException failure = unwritten;
-        return failure == null
-                ? List.of()
-                : List.of(new Condition(
-                        AlarmKind.CONFIGURATION,
-                        "ban file",
-                        "Bans are not persisted: failed to write " + file.path() + ": " + failure.getMessage()));
+        return Optional.ofNullable(unwritten)
+                .map(failure -> "Bans are not persisted: failed to write " + file.path() + ": " + failure.getMessage())
+                .or(expected::loss)
+                .map(text -> List.of(new Condition(AlarmKind.CONFIGURATION, "ban file", text)))
+                .orElse(List.of());
     }
 
     @Override

@@ -174,8 +174,15 @@ final class CaDirectory {
 
     /** Publishes a CRL that has new revocations. */
     void publishRevocations(X509CRL list) throws IOException, GeneralSecurityException {
-        files.put(root.resolve(LATEST_CRL), Pem.of(list));
-        publish(list);
+        try {
+            files.put(root.resolve(LATEST_CRL), Pem.of(list));
+            publish(list);
+        } catch (IOException e) {
+            throw new IOException(
+                    "the certificate is still valid, because " + root.resolve(CRL) + " cannot be updated (" + e
+                            + "); repeat the command when that is fixed, and ban the device until then",
+                    e);
+        }
     }
 
     /** Writes the CRL here and to each node's directory, and the CA's certificate where that is missing. */

@@ -119,6 +119,7 @@ import org.rmqtt.http.api.login.LoginService;
 import org.rmqtt.http.api.login.LoginServlet;
 import org.rmqtt.http.api.login.TokenChanges;
 import org.rmqtt.http.api.node.AccessActions;
+import org.rmqtt.http.api.node.AccessFileWatch;
 import org.rmqtt.http.api.node.AuthenticationMarker;
 import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
@@ -196,6 +197,7 @@ public final class HttpApi implements ConfigurationListener {
     private final LoginService logins;
     private final FirstJoin firstJoin;
     private final AuthenticationMarker marker;
+    private final AccessFileWatch accessFiles;
     private final ApiGate gate;
     private final Audit audit;
     private final Traces traces;
@@ -330,6 +332,7 @@ public final class HttpApi implements ConfigurationListener {
                 this::refreshAccess,
                 List.of(tokens.file(), logins.accountFile()));
         marker = new AuthenticationMarker(data, () -> tokens.areRequired() || logins.requiresLogin());
+        accessFiles = new AccessFileWatch(tokens.file().path(), logins.accountFile().path());
         gate = new ApiGate(
                 tokens,
                 () -> logins.requiresLogin() || marker.areCredentialsLost(),
@@ -420,6 +423,7 @@ public final class HttpApi implements ConfigurationListener {
             guarded.conditions(alarmSources).forEach(each -> found.add(Finding.of(each)));
             logins.conditions().forEach(each -> found.add(Finding.of(each)));
             tokenChanges.conditions().forEach(each -> found.add(Finding.of(each)));
+            accessFiles.conditions().forEach(each -> found.add(Finding.of(each)));
             marker.conditions().forEach(each -> found.add(Finding.of(each)));
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;
@@ -462,6 +466,7 @@ public final class HttpApi implements ConfigurationListener {
     private void reconcile() {
         try {
             marker.update();
+            accessFiles.check();
             firstJoin.reconcile();
             logins.reconcile();
             tokenChanges.reconcile();
@@ -699,6 +704,7 @@ public final class HttpApi implements ConfigurationListener {
         reconciler.shutdownNow();
         executor.shutdownNow();
         marker.update();
+        accessFiles.check();
         jvm.close();
         LOG.info("HTTP API stopped on node {}", runtime.nodeId());
     }

@@ -1,0 +1,37 @@
+package org.rmqtt.http.api.node;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.rmqtt.api.operation.AlarmKind;
+import org.rmqtt.api.operation.AlarmSource.Condition;
+import org.rmqtt.support.file.ExpectedFile;
+
+/** Raises an alarm while the file of the tokens or of the accounts is lost. Thread-safe. */
+public final class AccessFileWatch {
+    /** By the subject of the alarm. */
+    private final Map<String, ExpectedFile> files;
+
+    /** Blocks. */
+    public AccessFileWatch(Path tokens, Path accounts) {
+        files = Map.of(
+                "lost token file",
+                new ExpectedFile(tokens, "its tokens are lost, and a replaced http_bearer_token may work again"),
+                "lost account file",
+                new ExpectedFile(accounts, "its accounts are lost"));
+        check();
+    }
+
+    /** To be called periodically. Blocks. */
+    public void check() {
+        files.values().forEach(ExpectedFile::check);
+    }
+
+    /** The alarms about lost files. */
+    public List<Condition> conditions() {
+        return files.entrySet().stream()
+                .flatMap(file -> file.getValue().loss().stream()
+                        .map(text -> new Condition(AlarmKind.CONFIGURATION, file.getKey(), text)))
+                .toList();
+    }
+}
