@@ -59,9 +59,15 @@ public record ClientInfo(
         return connection.remote().getAddress();
     }
 
-    /** The client as fair queues know it. All addresses of an IPv6 /64 are one host. */
+    /** The addresses that count as the client's host, and that an automatic ban covers. */
+    public Network host() {
+        InetAddress server = connection.local().getAddress();
+        return server == null ? Network.ofHost(address()) : Network.ofHost(address(), server);
+    }
+
+    /** The client as fair queues know it. */
     public ClientSource source() {
-        return new ClientSource(Network.ofHost(address()), username == null ? "" : username, clientId);
+        return new ClientSource(host(), username == null ? "" : username, clientId);
     }
 
     /** Whether it has a user name that is its own word, and not that of a certificate. */

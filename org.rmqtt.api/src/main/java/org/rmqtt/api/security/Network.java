@@ -18,6 +18,7 @@ public record Network(InetAddress address, int bits) {
     private static final Pattern FORM = Pattern.compile("(?:((?:" + OCTET + "\\.){3}" + OCTET
             + ")|\\[?(\\p{XDigit}{0,4}:[\\p{XDigit}:.]{1,44})]?)(?:/(\\d{1,3}))?");
     private static final InetAddress LOOPBACK = of(new byte[] {127, 0, 0, 1});
+    private static final Network UNIQUE_LOCAL = parse("fc00::/7");
 
     /** The network of so many bits in which an address is. */
     public Network {
@@ -59,10 +60,26 @@ public record Network(InetAddress address, int bits) {
         }
     }
 
-    /** What counts as one host when connections are counted: an IPv4 address, or the /64 that an IPv6 host picks its addresses from. */
+    /**
+     * What counts as one host when connections are counted: an address, or the public /64 that an IPv6 host picks its addresses from. A
+     * private or link-local /64 is a whole LAN.
+     */
     public static Network ofHost(InetAddress address) {
-        return new Network(
-                address, address instanceof Inet4Address || address.isLoopbackAddress() ? bitsOf(address) : Long.SIZE);
+        return new Network(address, isPublicIpv6(address) ? Long.SIZE : bitsOf(address));
+    }
+
+    /** As {@link #ofHost(InetAddress)}, but the /64 of the address that the client has connected to is a LAN too. */
+    public static Network ofHost(InetAddress address, InetAddress server) {
+        Network host = ofHost(address);
+        return host.contains(server) ? new Network(address, bitsOf(address)) : host;
+    }
+
+    private static boolean isPublicIpv6(InetAddress address) {
+        return address instanceof Inet6Address
+                && !address.isLoopbackAddress()
+                && !address.isLinkLocalAddress()
+                && !address.isSiteLocalAddress()
+                && !UNIQUE_LOCAL.contains(address);
     }
 
     /** 32 or 128. */

@@ -42,4 +42,20 @@ class NetworkTest {
     void takesNothingElse(String text) {
         assertThatThrownBy(() -> Network.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.7, 192.0.2.1, 192.0.2.7",
+        "2001:db8::7, 2001:db8:1::1, 2001:db8::/64",
+        "2001:db8::7, 192.0.2.1, 2001:db8::/64",
+        "2001:db8::7, 2001:db8::1, 2001:db8::7",
+        "fd12::7, 192.0.2.1, fd12::7",
+        "fe80::7, 192.0.2.1, fe80::7",
+        "::1, 192.0.2.1, ::1"
+    })
+    void theDevicesOfALanAreSeparateHosts(String client, String server, String host) {
+        assertThat(Network.ofHost(
+                        Network.parse(client).address(), Network.parse(server).address()))
+                .isEqualTo(Network.parse(host));
+    }
 }

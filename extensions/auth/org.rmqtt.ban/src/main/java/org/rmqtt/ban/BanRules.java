@@ -100,7 +100,7 @@ final class BanRules implements BrokerListener {
         void count(ClientInfo client, long nowMillis) {
             String value = kind == Ban.Kind.CLIENTID
                     ? client.clientId()
-                    : Network.ofHost(client.address()).toString();
+                    : client.host().toString();
             if (value.length() > Ban.MAX_CHARS) {
                 return;
             }

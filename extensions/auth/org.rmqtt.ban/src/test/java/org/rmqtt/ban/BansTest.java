@@ -28,12 +28,13 @@ import org.rmqtt.api.security.Network;
 class BansTest {
     private static ClientInfo client(String id, String user, String address) {
         InetSocketAddress remote = new InetSocketAddress(Network.parse(address).address(), 1);
+        InetSocketAddress local = new InetSocketAddress("192.0.2.1", 1883);
         return new ClientInfo(
                 id,
                 user,
                 MqttVersion.V5,
                 false,
-                new ConnectionInfo("tcp.test", remote, remote, null, ConnectionPolicy.DEFAULT));
+                new ConnectionInfo("tcp.test", remote, local, null, ConnectionPolicy.DEFAULT));
     }
 
     @Test
@@ -128,13 +129,13 @@ class BansTest {
                 bans::add,
                 new LongAdder());
         for (int now : List.of(0, 1000, 1999)) {
-            for (String address : List.of("fd00::" + now, "10.0.0.1")) {
+            for (String address : List.of("2001:db8::" + now, "10.0.0.1")) {
                 for (ReasonCode reason :
                         List.of(ReasonCode.SERVER_UNAVAILABLE, ReasonCode.BANNED, ReasonCode.NOT_AUTHORIZED)) {
                     rules.onEvent(new BrokerEvent.ConnectRefused(client("c", null, address), null, reason, "", now));
                 }
             }
         }
-        assertThat(bans).containsExactly(new Ban(Ban.Kind.IPADDR, "fd00::/64", 301_999, "failed_logins = 2,1s"));
+        assertThat(bans).containsExactly(new Ban(Ban.Kind.IPADDR, "2001:db8::/64", 301_999, "failed_logins = 2,1s"));
     }
 }

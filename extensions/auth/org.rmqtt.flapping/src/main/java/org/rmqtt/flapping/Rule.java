@@ -53,7 +53,7 @@ record Rule(Ban.Kind kind, int maxCount, Duration window, Duration banTime, Pred
                 switch (kind) {
                     case CLIENTID -> client.clientId();
                     case USERNAME -> client.username();
-                    case IPADDR -> Network.ofHost(client.address()).toString();
+                    case IPADDR -> client.host().toString();
                 };
         return key == null || key.isEmpty() || key.length() > Ban.MAX_CHARS ? null : key;
     }
