@@ -17,15 +17,18 @@ public final class HandshakeFailure {
     /** What a reason begins with if the failure is not a known one. */
     public static final String GENERAL = "TLS handshake failed: ";
 
+    private static final String UNKNOWN_CA = "the client does not trust the CA of this listener's certificate";
+    private static final String REJECTED = "the client rejected this listener's certificate";
+    private static final String EXPIRED = "the client reports that this listener's certificate has expired";
     private static final Map<String, String> REASONS = Map.ofEntries(
-            Map.entry("alert_unknown_ca", "the client does not trust the CA of this listener's certificate"),
-            Map.entry("alert: unknown_ca", "the client does not trust the CA of this listener's certificate"),
-            Map.entry("alert_certificate_unknown", "the client rejected this listener's certificate"),
-            Map.entry("alert: certificate_unknown", "the client rejected this listener's certificate"),
-            Map.entry("alert_bad_certificate", "the client rejected this listener's certificate"),
-            Map.entry("alert: bad_certificate", "the client rejected this listener's certificate"),
-            Map.entry("alert_certificate_expired", "the client reports that this listener's certificate has expired"),
-            Map.entry("alert: certificate_expired", "the client reports that this listener's certificate has expired"),
+            Map.entry("alert_unknown_ca", UNKNOWN_CA),
+            Map.entry("alert: unknown_ca", UNKNOWN_CA),
+            Map.entry("alert_certificate_unknown", REJECTED),
+            Map.entry("alert: certificate_unknown", REJECTED),
+            Map.entry("alert_bad_certificate", REJECTED),
+            Map.entry("alert: bad_certificate", REJECTED),
+            Map.entry("alert_certificate_expired", EXPIRED),
+            Map.entry("alert: certificate_expired", EXPIRED),
             Map.entry(
                     "did_not_return_a_certificate", "a client certificate is required, but the client presented none"),
             Map.entry("empty client certificate", "a client certificate is required, but the client presented none"),
@@ -70,6 +73,16 @@ public final class HandshakeFailure {
             return "the client certificate is invalid: " + deepest.getMessage();
         }
         return general != null || isGone(failure) ? general : GENERAL + deepest.getMessage();
+    }
+
+    /** The reason for a fatal alert from the client, by its number in RFC 8446. */
+    static String ofAlert(int description) {
+        return switch (description) {
+            case 48 -> UNKNOWN_CA;
+            case 45 -> EXPIRED;
+            case 42, 43, 44, 46 -> REJECTED;
+            default -> GENERAL + "the client sent TLS alert " + description;
+        };
     }
 
     /** With BoringSSL, the trust manager's verdict may be a suppressed exception. */

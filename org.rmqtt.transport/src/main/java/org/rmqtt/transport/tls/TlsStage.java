@@ -24,6 +24,7 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
     private final Duration timeout;
     private final Consumer<String> refused;
     private final Consumer<List<X509Certificate>> next;
+    private final PlaintextAlerts alerts = new PlaintextAlerts();
     private boolean hasFailed;
 
     /**
@@ -46,6 +47,7 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
+        ctx.pipeline().addBefore(ctx.name(), null, alerts);
         ctx.pipeline().addBefore(ctx.name(), null, new ClientHelloReader(length -> addTls(ctx, length)));
     }
 
@@ -71,6 +73,7 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
         if (!(event instanceof SslHandshakeCompletionEvent completion)) {
             ctx.fireUserEventTriggered(event);
         } else if (completion.isSuccess()) {
+            ctx.pipeline().remove(alerts);
             SslHandler tls = ctx.pipeline().get(SslHandler.class);
             refuseRenegotiation(tls.engine());
             // a session reports a missing certificate with a costly exception
@@ -102,7 +105,7 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
         if (!hasFailed) {
             hasFailed = true;
             LOG.debug("TLS handshake with {} failed: {}", ctx.channel().remoteAddress(), cause.toString());
-            String reason = HandshakeFailure.reason(cause);
+            String reason = alerts.reason().orElseGet(() -> HandshakeFailure.reason(cause));
             if (reason != null) {
                 refused.accept(reason);
                 // the client may still be sending, and would then not read the alert

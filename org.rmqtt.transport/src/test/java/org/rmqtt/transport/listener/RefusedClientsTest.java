@@ -7,13 +7,17 @@ import static org.rmqtt.transport.codec.Bytes.connect;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -202,6 +206,25 @@ class RefusedClientsTest {
             RefusedClient refused = server.listener.refusedClients().get(0);
             assertThat(refused.clientId()).isEqualTo("pump");
             assertThat(refused.address().getHostAddress()).isEqualTo("192.0.2.7");
+        }
+    }
+
+    /** OpenSSL 3.0 sends this alert before it has switched to the handshake keys. */
+    @Test
+    void readsAnUnencryptedAlertInTls13() throws Exception {
+        SSLEngine client = SSLContext.getDefault().createSSLEngine();
+        client.setUseClientMode(true);
+        client.setEnabledProtocols(new String[] {"TLSv1.3"});
+        ByteBuffer input = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
+        client.wrap(ByteBuffer.allocate(0), input);
+        input.put(new byte[] {0x15, 3, 3, 0, 2, 2, 48});
+        try (Listening boringSsl = tls();
+                Listening jdk = tls("ciphers", new String[] {"TLS_AES_128_GCM_SHA256"})) {
+            for (Listening server : List.of(boringSsl, jdk)) {
+                send(server, Arrays.copyOf(input.array(), input.position()));
+                assertThat(reasons(server))
+                        .containsExactly("the client does not trust the CA of this listener's certificate");
+            }
         }
     }
 }
