@@ -203,6 +203,7 @@ public record DeclaredKey(
             case SIZE_OR_ZERO -> new ValueType.Size(takes.from(), takes.to(), true);
             case RATE -> new ValueType.Rate();
             case ADDRESS -> new ValueType.Address();
+            case SOCKET_ADDRESS -> new ValueType.SocketAddress();
         };
     }
 }

@@ -35,7 +35,9 @@ public @interface Takes {
         /** As host and port. */
         ADDRESS,
         /** For a list: one text is a list of one, and is not split at its blanks. */
-        CHOICES
+        CHOICES,
+        /** As host and port, or as {@code unix:} and the path of a socket file. */
+        SOCKET_ADDRESS
     }
 
     /** The form of a text; numbers and flags have none. */

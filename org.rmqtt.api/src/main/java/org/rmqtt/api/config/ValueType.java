@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -221,6 +222,28 @@ public sealed interface ValueType {
         @Override
         public String allowed() {
             return "an address with a port from 0 to 65535, such as 0.0.0.0:1883";
+        }
+    }
+
+    /** An {@link Address}, or {@code unix:} and the path of a Unix socket. */
+    record SocketAddress() implements ValueType {
+        private static final Pattern UNIX = Pattern.compile("unix:(?!\\d+$)(\\P{Cntrl}+)");
+
+        /** The path in the address of a Unix socket. {@code unix:1883} is a host with a port. */
+        public static Optional<String> unixPath(String address) {
+            var form = UNIX.matcher(address);
+            return form.matches() ? Optional.of(form.group(1)) : Optional.empty();
+        }
+
+        @Override
+        public Object convert(Object value) {
+            String text = value.toString().strip();
+            return unixPath(text).isPresent() ? text : new Address().convert(text);
+        }
+
+        @Override
+        public String allowed() {
+            return new Address().allowed();
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Objects;
  * What is known of a connection before its first packet.
  *
  * @param listener the name of the listener, such as {@code tcp.external}
- * @param remote the address of the client; the one of the PROXY header if there was one
+ * @param remote the address of the client; the one that a PROXY header or a trusted proxy names, if any
  * @param local the address that the client connected to
  * @param certificate the client's certificate, or null if it showed none
  * @param policy the settings of the listener when the connection was accepted

@@ -15,8 +15,19 @@ public interface ListenerInfo {
     /** The kind: {@code tcp}, {@code tls}, {@code ws} or {@code wss}. */
     String kind();
 
-    /** The address that is bound now, or null if the listener is switched off or could not bind. */
+    /** The address that is bound now, or null if the listener is switched off, could not bind, or is on a Unix socket. */
     InetSocketAddress boundAddress();
+
+    /** Where it listens now: {@code host:port} or {@code unix:/path}. Empty while it is closed. */
+    default String address() {
+        InetSocketAddress bound = boundAddress();
+        return bound == null ? "" : bound.getHostString() + ":" + bound.getPort();
+    }
+
+    /** The {@link #address}, followed by the IP versions that it accepts if it is a wildcard address. */
+    default String addressDescription() {
+        return address();
+    }
 
     /** Why it is closed although it should be open, or an empty string. */
     String trouble();

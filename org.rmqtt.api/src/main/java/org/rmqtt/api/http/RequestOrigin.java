@@ -1,13 +1,25 @@
 package org.rmqtt.api.http;
 
+import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** Recognises requests that a browser sends on behalf of another site. Stateless. */
+/** Recognises requests that a browser sends on behalf of another site, or a proxy on behalf of its client. Stateless. */
 public final class RequestOrigin {
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
+    private static final List<String> PROXY_HEADERS =
+            List.of("X-Forwarded-For", "Forwarded", "X-Real-IP", "X-Forwarded-Host", "X-Forwarded-Proto", "Via");
 
     private RequestOrigin() {}
+
+    /**
+     * Whether a request has a header that proxies add. The address of its connection is then not that of the client.
+     *
+     * @param headers gives the value of a header, or null
+     */
+    public static boolean isForwarded(UnaryOperator<String> headers) {
+        return PROXY_HEADERS.stream().anyMatch(name -> headers.apply(name) != null);
+    }
 
     /** Whether an HTTP method only reads. */
     public static boolean isSafe(String method) {

@@ -47,6 +47,14 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         Listener.Terms terms = listener.terms();
         ListenerSettings settings = terms.settings();
         Admission admission = listener.admission();
+        if (settings.socket().address() instanceof BindAddress.Ip ip
+                && ip.family() != AddressFamily.ANY
+                && channel.remoteAddress() instanceof InetSocketAddress remote
+                && !ip.family().includes(remote.getAddress())) {
+            admission.turnedAway();
+            refuse(channel, "address_family accepts " + ip.family().description());
+            return;
+        }
         long now = System.nanoTime();
         if (!descriptors.tryAcquire(now, () -> admission.halfOpen().evictStalled(now))) {
             admission.turnedAway();
@@ -74,8 +82,10 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     private static void configure(Channel channel, ListenerSettings.Socket socket) {
         try {
-            channel.config().setOption(ChannelOption.TCP_NODELAY, socket.nodelay());
-            channel.config().setOption(ChannelOption.SO_KEEPALIVE, socket.keepAlive());
+            if (socket.address() instanceof BindAddress.Ip) {
+                channel.config().setOption(ChannelOption.TCP_NODELAY, socket.nodelay());
+                channel.config().setOption(ChannelOption.SO_KEEPALIVE, socket.keepAlive());
+            }
             channel.config().setWriteBufferWaterMark(WaterMarks.CHANNEL);
         } catch (ChannelException e) {
             // the client has gone already, and the system takes no options for its socket; its loop will see that

@@ -27,14 +27,15 @@ final class AddressSockets extends ChannelInboundHandlerAdapter {
     private static final int MAX_SOCKETS = 256;
 
     private final Supplier<Channel> factory;
-    private final List<InetAddress> listed = listed();
+    private final List<InetAddress> listed;
 
     // guarded by this
     private final Map<InetAddress, Channel> sockets = new HashMap<>();
     private boolean isRetired;
 
-    AddressSockets(Supplier<Channel> factory) {
+    AddressSockets(Supplier<Channel> factory, AddressFamily family) {
         this.factory = factory;
+        listed = listed().stream().filter(family::includes).toList();
     }
 
     private static List<InetAddress> listed() {

@@ -2,12 +2,15 @@ package org.rmqtt.transport.listener;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.rmqtt.api.connection.ClientCertificate;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.SessionLoop;
@@ -19,6 +22,7 @@ import org.rmqtt.transport.connection.TlsRecords;
 import org.rmqtt.transport.listener.ProtocolMismatchDetector.Protocol;
 import org.rmqtt.transport.proxy.ProxyHeader;
 import org.rmqtt.transport.proxy.ProxyStage;
+import org.rmqtt.transport.proxy.TrustedProxies;
 import org.rmqtt.transport.quic.QuicLink;
 import org.rmqtt.transport.tls.CertificateStore;
 import org.rmqtt.transport.tls.ClientCertificates;
@@ -34,6 +38,9 @@ import org.slf4j.LoggerFactory;
 final class ChildPipeline extends ChannelInitializer<Channel> implements ConnectObserver {
     private static final Logger LOG = LoggerFactory.getLogger(ChildPipeline.class);
 
+    /** Both ends of a Unix socket are on this machine. */
+    private static final InetSocketAddress LOCAL_MACHINE = new InetSocketAddress("127.0.0.1", 0);
+
     private final Listener listener;
     private final ListenerSettings settings;
     private final CertificateStore certificates;
@@ -43,6 +50,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
     private InetSocketAddress remote;
     private InetSocketAddress local;
     private ClientCertificate certificate;
+    private Runnable afterUpgrade = this::open;
 
     /** The names in the CONNECT, until it is accepted. */
     private String clientId;
@@ -63,8 +71,9 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
     @Override
     protected void initChannel(Channel registered) {
         channel = registered;
-        remote = (InetSocketAddress) channel.remoteAddress();
-        local = (InetSocketAddress) channel.localAddress();
+        boolean isUnix = settings.socket().address() instanceof BindAddress.Unix;
+        remote = isUnix ? LOCAL_MACHINE : (InetSocketAddress) channel.remoteAddress();
+        local = isUnix ? LOCAL_MACHINE : (InetSocketAddress) channel.localAddress();
         if (remote == null || local == null) {
             LOG.debug("Listener {}: client disconnected before it was accepted", settings.name());
             channel.close();
@@ -73,7 +82,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
         child.start(this::onStageFailed);
         child.setAddress(remote.getAddress());
         if (settings.proxyTimeout() == null) {
-            takePlace();
+            onPeerKnown();
         } else {
             expect(Protocol.PROXY);
             channel.pipeline()
@@ -85,19 +94,29 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
         remote = header.remote() == null ? remote : header.remote();
         local = header.local() == null ? local : header.local();
         child.setAddress(remote.getAddress());
-        takePlace();
+        onPeerKnown();
     }
 
-    /** Before TLS, which is what costs. Who finds no place within the time of a handshake is closed. */
-    private void takePlace() {
+    /** A client takes its place before TLS, which is what costs. Behind a trusted proxy, its address is known only after the upgrade. */
+    private void onPeerKnown() {
+        if (settings.proxies().contains(remote.getAddress())) {
+            afterUpgrade = () -> takePlace(this::open);
+            secure();
+        } else {
+            takePlace(this::secure);
+        }
+    }
+
+    /** Who finds no place within the time of a handshake is closed. */
+    private void takePlace(Runnable next) {
         int limit = settings.limits().maxPerAddress();
         if (limit == 0) {
-            secure();
+            next.run();
             return;
         }
         AddressPlaces places = listener.admission().places();
-        Network host = Network.ofHost(remote.getAddress());
-        Runnable goOn = () -> loop.execute(this::onPlace);
+        Network host = Network.ofHost(remote.getAddress(), local.getAddress());
+        Runnable goOn = () -> loop.execute(() -> onPlace(next));
         AddressPlaces.Answer answer = places.enter(host, limit, goOn);
         if (answer == AddressPlaces.Answer.REFUSED) {
             listener.admission().turnedAway();
@@ -107,16 +126,16 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
         }
         channel.closeFuture().addListener(closed -> places.leave(host, goOn));
         if (answer == AddressPlaces.Answer.PLACED) {
-            secure();
+            next.run();
         } else {
             channel.pipeline().addLast(new WaitingStage());
         }
     }
 
-    private void onPlace() {
+    private void onPlace(Runnable next) {
         if (channel.isActive()) {
             channel.config().setAutoRead(true);
-            secure();
+            next.run();
             channel.pipeline().remove(WaitingStage.class);
         }
     }
@@ -162,11 +181,27 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
     private void upgrade() {
         if (settings.socket().kind().isWebSocket()) {
             expect(Protocol.WEBSOCKET);
-            channel.pipeline().addLast(new WebSocketStage(settings.webSocketPath(), this::onStageFailed, this::open));
+            channel.pipeline()
+                    .addLast(new WebSocketStage(
+                            settings.webSocketPaths(), this::identify, this::onStageFailed, afterUpgrade));
         } else {
             expect(Protocol.MQTT);
             open();
         }
+    }
+
+    /** The port stays that of the peer, and tells the connections of one client apart. */
+    private boolean identify(HttpHeaders headers) {
+        InetAddress peer = remote.getAddress();
+        Optional<InetAddress> client = settings.proxies().client(peer, headers);
+        client.filter(address -> !address.equals(peer)).ifPresent(address -> {
+            remote = new InetSocketAddress(address, remote.getPort());
+            child.setAddress(address);
+            if (address.equals(TrustedProxies.UNKNOWN)) {
+                listener.onUnknownClientAddress(peer);
+            }
+        });
+        return client.isPresent();
     }
 
     private void expect(Protocol protocol) {

@@ -1,20 +1,26 @@
 package org.rmqtt.transport.listener;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.unix.UnixChannelOption;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
@@ -56,8 +62,14 @@ final class Listener implements ListenerInfo {
     /** The UDP sockets that are open: that of now, and earlier ones that still have connections. */
     private final Map<Channel, QuicServer> quic = new ConcurrentHashMap<>();
 
+    private final AtomicBoolean hasWarnedOfProxy = new AtomicBoolean();
+
     private volatile Terms terms;
     private volatile Channel server;
+
+    /** What the last server socket was bound to. */
+    private volatile BindAddress boundTo;
+
     private volatile String trouble = "";
 
     /**
@@ -160,8 +172,8 @@ final class Listener implements ListenerInfo {
             terms = fresh;
             return;
         }
-        boolean isSameAddress = next.socket().address().equals(before.socket().address());
-        if (!next.enabled() || isSameAddress) {
+        if (!next.enabled()
+                || (bound != null && boundTo.conflictsWith(next.socket().address()))) {
             unbind(bound);
             server = null;
         }
@@ -235,62 +247,81 @@ final class Listener implements ListenerInfo {
 
     private Channel bind(ListenerSettings wanted) {
         ListenerSettings.Socket socket = wanted.socket();
-        Channel channel = socket.kind() == ListenerKind.QUIC ? udp(socket) : tcp(wanted);
+        Channel channel = socket.kind() == ListenerKind.QUIC ? udp(socket) : stream(wanted);
         SessionLoop loop = loops.all()
                 .get(Math.floorMod(wanted.name().hashCode(), loops.all().size()));
-        Throwable failure = loop.unwrap(EventLoop.class)
-                .register(channel)
-                .awaitUninterruptibly()
-                .cause();
-        if (failure == null) {
-            failure = channel.bind(socket.address()).awaitUninterruptibly().cause();
-        }
-        if (failure != null) {
+        try {
+            await(loop.unwrap(EventLoop.class).register(channel));
+            boundTo = bind(channel, socket.address());
+        } catch (IOException e) {
             channel.close().awaitUninterruptibly();
             throw new IllegalStateException(
-                    "listener " + wanted.name() + " failed to bind " + text(socket.address()) + ": "
-                            + failure.getMessage(),
-                    failure);
+                    "listener " + wanted.name() + " failed to bind "
+                            + socket.address().text() + ": " + e.getMessage(),
+                    e);
         }
         LOG.info(
                 "Listener {} listening on {} ({}, {})",
                 wanted.name(),
-                text((InetSocketAddress) channel.localAddress()),
+                boundTo.text(),
                 socket.kind().text(),
                 loops.mechanism());
         return channel;
     }
 
-    private Channel tcp(ListenerSettings wanted) {
+    /** Returns the address that the socket has got. */
+    private BindAddress bind(Channel channel, BindAddress address) throws IOException {
+        SocketAddress target = ServerChannels.address(loops.mechanism(), address);
+        if (address instanceof BindAddress.Unix unix) {
+            SocketFile.prepare(unix.file());
+            await(channel.bind(target));
+            SocketFile.setPermissions(unix.file(), unix.permissions());
+            return unix;
+        }
+        await(channel.bind(target));
+        return ((BindAddress.Ip) address).boundAs((InetSocketAddress) channel.localAddress());
+    }
+
+    private static void await(ChannelFuture operation) throws IOException {
+        Throwable failure = operation.awaitUninterruptibly().cause();
+        if (failure != null) {
+            throw new IOException(Objects.toString(failure.getMessage(), failure.toString()), failure);
+        }
+    }
+
+    private Channel stream(ListenerSettings wanted) {
         ListenerSettings.Socket socket = wanted.socket();
         ServerChannel channel =
-                ServerChannels.create(loops.mechanism(), loops.all().size());
+                ServerChannels.create(loops.mechanism(), loops.all().size(), socket.address());
         // by default, Netty's epoll channel takes each accept for a short read, and stops until the next turn
         channel.config()
                 .setRecvByteBufAllocator(new ServerChannelRecvByteBufAllocator()
                         .respectMaybeMoreData(false)
                         .maxMessagesPerRead(ACCEPTS_PER_TURN));
         channel.config().setOption(ChannelOption.SO_BACKLOG, socket.backlog());
-        channel.config().setOption(ChannelOption.SO_REUSEADDR, socket.reuseAddress());
-        if (socket.reusePort() && !channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true)) {
-            LOG.warn("Listener {}: reuseport has no effect with {}", wanted.name(), loops.mechanism());
+        if (socket.address() instanceof BindAddress.Ip) {
+            channel.config().setOption(ChannelOption.SO_REUSEADDR, socket.reuseAddress());
+            if (socket.reusePort() && !channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true)) {
+                LOG.warn("Listener {}: reuseport has no effect with {}", wanted.name(), loops.mechanism());
+            }
         }
         channel.pipeline().addLast(new Acceptor(this, loops.all(), DescriptorBudget.OF_PROCESS));
         return channel;
     }
 
     private Channel udp(ListenerSettings.Socket socket) {
-        closeUdp(address -> address.getPort() == socket.address().getPort());
-        Channel channel = udpSocket(socket);
-        if (socket.address().getAddress().isAnyLocalAddress()) {
+        BindAddress.Ip ip = (BindAddress.Ip) socket.address();
+        closeUdp(address -> address.getPort() == ip.address().getPort());
+        Channel channel = udpSocket(socket, ip.family());
+        if (ip.isWildcard()) {
             ServerChannels.reportDestinations(channel, loops.mechanism());
-            channel.pipeline().addFirst(new AddressSockets(() -> udpSocket(socket)));
+            channel.pipeline().addFirst(new AddressSockets(() -> udpSocket(socket, ip.family()), ip.family()));
         }
         return channel;
     }
 
-    private Channel udpSocket(ListenerSettings.Socket socket) {
-        Channel channel = ServerChannels.datagrams(loops.mechanism());
+    private Channel udpSocket(ListenerSettings.Socket socket, AddressFamily family) {
+        Channel channel = ServerChannels.datagrams(loops.mechanism(), family);
         channel.config().setOption(ChannelOption.SO_RCVBUF, UDP_BUFFER_BYTES);
         channel.config().setOption(ChannelOption.SO_SNDBUF, UDP_BUFFER_BYTES);
         channel.pipeline().addLast(new PacedQuicInput(handshakes::pacer, this::onQuicHandshakeDropped));
@@ -332,11 +363,15 @@ final class Listener implements ListenerInfo {
         }
     }
 
-    private static String text(InetSocketAddress address) {
-        String host = address.getAddress().isAnyLocalAddress()
-                ? "0.0.0.0"
-                : address.getAddress().getHostAddress();
-        return host + ":" + address.getPort();
+    /** Logs once that a proxy hides its clients. */
+    void onUnknownClientAddress(InetAddress proxy) {
+        if (!hasWarnedOfProxy.getAndSet(true)) {
+            LOG.warn(
+                    "Listener {}: the client address behind the proxy {} is unknown, so 0.0.0.0 is used; list the proxy in"
+                            + " trusted_proxies, and have it send X-Forwarded-For",
+                    name(),
+                    proxy.getHostAddress());
+        }
     }
 
     Terms terms() {
@@ -384,7 +419,17 @@ final class Listener implements ListenerInfo {
     @Override
     public InetSocketAddress boundAddress() {
         Channel channel = server;
-        return channel == null ? null : (InetSocketAddress) channel.localAddress();
+        return channel != null && channel.localAddress() instanceof InetSocketAddress address ? address : null;
+    }
+
+    @Override
+    public String address() {
+        return server == null ? "" : boundTo.text();
+    }
+
+    @Override
+    public String addressDescription() {
+        return server == null ? "" : boundTo.description();
     }
 
     @Override

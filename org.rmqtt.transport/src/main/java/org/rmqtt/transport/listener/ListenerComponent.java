@@ -182,12 +182,16 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     /** Returns false if the listener is closed although it should be open. A retry that fails is not logged. */
     private boolean attempt(Work work) {
         String failure = apply(work.properties());
-        if (failure != null && boundAddress() != null) {
+        if (failure != null && isOpen()) {
             LOG.error("Listener reconfiguration failed: {}; the previous settings stay active", failure);
         } else if (failure != null && work.isModified()) {
             LOG.error("Listener {} failed to start: {}", name(), failure);
         }
-        return failure == null || boundAddress() != null;
+        return failure == null || isOpen();
+    }
+
+    private boolean isOpen() {
+        return !address().isEmpty();
     }
 
     /** Returns why the configuration is not in force, or null. */
@@ -266,9 +270,19 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     }
 
     @Override
+    public String address() {
+        return listener == null ? "" : listener.address();
+    }
+
+    @Override
+    public String addressDescription() {
+        return listener == null ? "" : listener.addressDescription();
+    }
+
+    @Override
     public String trouble() {
         String trouble = listener == null ? "" : listener.trouble();
-        return trouble.isEmpty() && boundAddress() == null ? refusal : trouble;
+        return trouble.isEmpty() && !isOpen() ? refusal : trouble;
     }
 
     @Override

@@ -55,9 +55,31 @@ import org.rmqtt.api.config.Takes;
     String name() default "";
 
     /** Address and port to listen at. */
-    @AttributeDefinition(name = "addr", description = "Address and port to listen on. Port 0 selects any free port.")
-    @Takes(value = Takes.Form.ADDRESS, change = ANEW)
+    @AttributeDefinition(
+            name = "addr",
+            description = "Address and port to listen on, or `unix:` and the path of a Unix socket. Port 0 selects any "
+                    + "free port.")
+    @Takes(value = Takes.Form.SOCKET_ADDRESS, change = ANEW)
     String addr() default "0.0.0.0:1883";
+
+    /** The IP versions that are accepted. */
+    @AttributeDefinition(
+            name = "address_family",
+            description = "IP versions that the listener accepts. With `any`, both `0.0.0.0` and `[::]` accept IPv4 "
+                    + "and IPv6.")
+    @Takes(
+            words = {"any", "ipv4", "ipv6"},
+            change = ANEW)
+    String address__family() default "any";
+
+    /** The permissions of a Unix socket. */
+    @AttributeDefinition(
+            name = "socket_permissions",
+            description = "File permissions of a Unix socket, such as `rw-rw----`. A client needs write permission. If "
+                    + "empty, the umask of the broker applies.",
+            required = false)
+    @Takes(pattern = "([r-][w-][x-]){3}", expected = "permissions such as rw-rw----", change = ANEW)
+    String socket__permissions() default "";
 
     /** Whether the listener listens at all. */
     @AttributeDefinition(name = "enable", description = "Whether the listener is enabled.")
@@ -114,7 +136,7 @@ import org.rmqtt.api.config.Takes;
     /** Connections at a time from one address. */
     @AttributeDefinition(
             name = "max_connections_per_address",
-            description = "Maximum number of concurrent connections from one IPv4 address or IPv6 /64 network; 0 for "
+            description = "Maximum number of concurrent connections from one address or public IPv6 /64 network; 0 for "
                     + "no limit. Further connections wait for a free slot.")
     @Takes(from = "0", change = NEW)
     int max__connections__per__address() default 0;
@@ -479,6 +501,24 @@ import org.rmqtt.api.config.Takes;
             required = false)
     @Takes(change = NEW)
     String ws__path() default "";
+
+    /** The path that answers a load balancer's probe. */
+    @AttributeDefinition(
+            name = "ws_health_path",
+            description = "HTTP path on which a ws or wss listener answers a load balancer's health check with status "
+                    + "200, such as `/health`; empty for none.",
+            required = false)
+    @Takes(pattern = "/[^?\\s]*", expected = "a path such as /health", change = NEW)
+    String ws__health__path() default "";
+
+    /** The proxies whose HTTP headers name the client. */
+    @AttributeDefinition(
+            name = "trusted_proxies",
+            description = "IP addresses and networks of the reverse proxies from which a ws or wss listener accepts "
+                    + "the client address in `X-Forwarded-For` or `Forwarded`.",
+            required = false)
+    @Takes(check = IsNetwork.class, change = NEW)
+    String[] trusted__proxies() default {};
 
     /** When a silent QUIC connection ends. */
     @AttributeDefinition(

@@ -1,9 +1,10 @@
 package org.rmqtt.transport.listener;
 
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.transport.proxy.TrustedProxies;
 import org.rmqtt.transport.tls.TlsSettings;
+import org.rmqtt.transport.websocket.WebSocketStage;
 
 /**
  * The checked settings of one listener. Immutable.
@@ -15,7 +16,8 @@ import org.rmqtt.transport.tls.TlsSettings;
  * @param proxyTimeout how long to wait for a PROXY header; null if connections have none
  * @param tls the certificate; null for tcp and ws
  * @param coalescesTlsPackets whether a TLS record may hold several packets
- * @param webSocketPath the only path with MQTT for ws and wss; empty for every path
+ * @param webSocketPaths the HTTP paths of ws and wss
+ * @param proxies those whose HTTP headers name the client; none for other kinds than ws and wss
  * @param policy what the listener allows to sessions
  */
 record ListenerSettings(
@@ -26,14 +28,15 @@ record ListenerSettings(
         Duration proxyTimeout,
         TlsSettings tls,
         boolean coalescesTlsPackets,
-        String webSocketPath,
+        WebSocketStage.Paths webSocketPaths,
+        TrustedProxies proxies,
         ConnectionPolicy policy) {
 
     /**
      * The server socket.
      *
      * @param kind what is spoken on it
-     * @param address where it listens; port 0 for any free one
+     * @param address where it listens
      * @param backlog connections that the operating system keeps until they are accepted
      * @param nodelay TCP_NODELAY of its connections
      * @param keepAlive SO_KEEPALIVE of its connections
@@ -43,7 +46,7 @@ record ListenerSettings(
      */
     record Socket(
             ListenerKind kind,
-            InetSocketAddress address,
+            BindAddress address,
             int backlog,
             boolean nodelay,
             boolean keepAlive,

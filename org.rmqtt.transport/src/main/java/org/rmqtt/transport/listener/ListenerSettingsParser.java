@@ -2,20 +2,27 @@ package org.rmqtt.transport.listener;
 
 import static org.rmqtt.api.config.ConfigValues.parseDuration;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.ConnectionPolicy.CertificateName;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.security.Network;
 import org.rmqtt.api.tls.TlsAlgorithms;
+import org.rmqtt.transport.proxy.TrustedProxies;
 import org.rmqtt.transport.tls.RevocationSource;
 import org.rmqtt.transport.tls.TlsSettings;
+import org.rmqtt.transport.websocket.WebSocketStage;
 
 /**
  * Makes {@link ListenerSettings} of a configuration. What each key takes stands in {@link ListenerConfig}; here is what
@@ -64,7 +71,9 @@ final class ListenerSettingsParser {
                         : null,
                 kind.isSecure() ? tls() : null,
                 config.tls__coalesce__packets(),
-                webSocketPath(),
+                new WebSocketStage.Paths(
+                        webSocketPath(), config.ws__health__path().strip()),
+                proxies(kind),
                 new ConnectionPolicy(access(), keepAlive(), delivery(), sessionLimits(), expiry()));
     }
 
@@ -72,7 +81,7 @@ final class ListenerSettingsParser {
         if (kind == ListenerKind.QUIC) {
             // the options of TCP mean nothing, and a shared port would split the packets of a client that moves
             return new ListenerSettings.Socket(
-                    kind, address(), 1, false, false, false, false, parseDuration(config.idle__timeout()));
+                    kind, ipAddress(), 1, false, false, false, false, parseDuration(config.idle__timeout()));
         }
         return new ListenerSettings.Socket(
                 kind,
@@ -85,15 +94,42 @@ final class ListenerSettingsParser {
                 null);
     }
 
-    private InetSocketAddress address() {
+    private BindAddress address() {
+        return ValueType.SocketAddress.unixPath(config.addr())
+                .<BindAddress>map(
+                        path -> new BindAddress.Unix(Path.of(path).toAbsolutePath(), config.socket__permissions()))
+                .orElseGet(this::ipAddress);
+    }
+
+    private BindAddress ipAddress() {
         String addr = config.addr();
+        if (ValueType.SocketAddress.unixPath(addr).isPresent()) {
+            throw settings.bad("addr", addr, "it must be a host with a port, because QUIC needs UDP");
+        }
         int colon = addr.lastIndexOf(':');
         String host = addr.substring(0, colon).replaceAll("[\\[\\]]", "");
-        InetSocketAddress address = new InetSocketAddress(host, Integer.parseInt(addr.substring(colon + 1)));
-        if (address.isUnresolved()) {
+        AddressFamily family = AddressFamily.valueOf(config.address__family().toUpperCase(Locale.ROOT));
+        try {
+            InetAddress address = Stream.of(InetAddress.getAllByName(host))
+                    .filter(family::includes)
+                    .findFirst()
+                    .orElseThrow(() -> settings.bad(
+                            "addr",
+                            addr,
+                            "it must match address_family = " + config.address__family()
+                                    + "; the wildcard addresses are 0.0.0.0 for IPv4 and [::] for IPv6"));
+            return new BindAddress.Ip(
+                    new InetSocketAddress(address, Integer.parseInt(addr.substring(colon + 1))), family);
+        } catch (UnknownHostException e) {
             throw settings.bad("addr", addr, "it must be an address of this host, and " + host + " cannot be resolved");
         }
-        return address;
+    }
+
+    private TrustedProxies proxies(ListenerKind kind) {
+        return new TrustedProxies(Stream.of(config.trusted__proxies())
+                .filter(network -> kind.isWebSocket() && !network.isEmpty())
+                .map(Network::parse)
+                .toList());
     }
 
     private String webSocketPath() {

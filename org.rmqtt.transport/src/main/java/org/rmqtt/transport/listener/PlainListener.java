@@ -29,7 +29,7 @@ public final class PlainListener implements AutoCloseable {
         listener.open();
     }
 
-    /** Where it listens. */
+    /** Where it listens; null on a Unix socket. */
     public InetSocketAddress address() {
         return listener.boundAddress();
     }

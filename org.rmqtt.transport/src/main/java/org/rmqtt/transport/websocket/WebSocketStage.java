@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -28,13 +29,14 @@ import io.netty.util.concurrent.Future;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.rmqtt.transport.connection.LingeringClose;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Answers the one HTTP request with which a WebSocket begins, and makes way when the upgrade is written. Anything but an
- * upgrade for MQTT is refused with the reason and the connection closed. Confined to the channel's loop.
+ * upgrade for MQTT or a health check is refused with the reason. Confined to the channel's loop.
  */
 public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketStage.class);
@@ -50,19 +52,32 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
 
     private static final int MAX_CONTENT = 8192;
 
-    private final String onlyPath;
+    /** OPTIONS is HAProxy's default. */
+    private static final Set<HttpMethod> PROBE_METHODS = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
+
+    private final Paths paths;
+    private final Predicate<HttpHeaders> identify;
     private final Consumer<String> refused;
     private final Runnable next;
 
     /**
+     * The HTTP paths of a listener.
+     *
+     * @param mqtt the path on which there is MQTT; empty for every path
+     * @param health the path that answers health checks; empty for none
+     */
+    public record Paths(String mqtt, String health) {}
+
+    /**
      * A stage to be added to a channel.
      *
-     * @param onlyPath the path on which there is MQTT; empty for every path
+     * @param identify takes the client's address from the headers; false if they contradict each other
      * @param refused gets the reason if the client is refused
      * @param next adds the handlers of the next stage at the end of the pipeline
      */
-    public WebSocketStage(String onlyPath, Consumer<String> refused, Runnable next) {
-        this.onlyPath = onlyPath;
+    public WebSocketStage(Paths paths, Predicate<HttpHeaders> identify, Consumer<String> refused, Runnable next) {
+        this.paths = paths;
+        this.identify = identify;
         this.refused = refused;
         this.next = next;
     }
@@ -80,8 +95,15 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
         String protocol = protocol(request);
         if (!request.decoderResult().isSuccess()) {
             refuseUnread(ctx, request.decoderResult().cause());
-        } else if (!onlyPath.isEmpty() && !path(request.uri()).equals(onlyPath)) {
-            refuse(ctx, HttpResponseStatus.NOT_FOUND, "the request path is not " + onlyPath);
+        } else if (isProbe(request)) {
+            respond(ctx, HttpResponseStatus.OK, "ok");
+        } else if (!identify.test(request.headers())) {
+            refuse(
+                    ctx,
+                    HttpResponseStatus.BAD_REQUEST,
+                    "X-Forwarded-For and Forwarded name different clients; the proxy must remove the header that it does not set");
+        } else if (!paths.mqtt().isEmpty() && !path(request.uri()).equals(paths.mqtt())) {
+            refuse(ctx, HttpResponseStatus.NOT_FOUND, "the request path is not " + paths.mqtt());
         } else if (!isUpgrade(request)) {
             refuse(ctx, HttpResponseStatus.UPGRADE_REQUIRED, "the HTTP request is not a WebSocket upgrade");
         } else if (protocol == null) {
@@ -89,6 +111,13 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
         } else {
             upgrade(ctx, request, protocol);
         }
+    }
+
+    private boolean isProbe(FullHttpRequest request) {
+        return !paths.health().isEmpty()
+                && path(request.uri()).equals(paths.health())
+                && PROBE_METHODS.contains(request.method())
+                && !isUpgrade(request);
     }
 
     private static String path(String uri) {
@@ -168,9 +197,13 @@ public final class WebSocketStage extends SimpleChannelInboundHandler<FullHttpRe
 
     private void refuse(ChannelHandlerContext ctx, HttpResponseStatus status, String reason) {
         refused.accept(reason);
+        respond(ctx, status, "This is MQTT over WebSocket. Refused: " + reason + ".\n");
+    }
+
+    private static void respond(ChannelHandlerContext ctx, HttpResponseStatus status, String body) {
         // it may still be sending, and would then not read the answer
         LingeringClose.prepare(ctx.channel());
-        ByteBuf text = ByteBufUtil.writeUtf8(ctx.alloc(), "This is MQTT over WebSocket. Refused: " + reason + ".\n");
+        ByteBuf text = ByteBufUtil.writeUtf8(ctx.alloc(), body);
         FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, text);
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.transport.codec.Bytes.packet;
 
 import io.netty.channel.uring.IoUring;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.transport.fixture.TestClient;
 import org.rmqtt.transport.fixture.TestLoops;
@@ -36,5 +38,15 @@ class IoUringTest {
         assertThatThrownBy(() -> new Listening(new TestLoops("io_uring", 2)))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("cannot move between io_uring loops");
+    }
+
+    @Test
+    void servesAUnixSocket(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("s");
+        try (Listening server = new Listening(new TestLoops("io_uring", 1), "addr", "unix:" + file)) {
+            BindAddressTest.connect(file).close();
+            server.listener.modify(Listening.settings("addr", "unix:" + file, "socket_permissions", "rw-------"));
+            BindAddressTest.connect(file).close();
+        }
     }
 }

@@ -29,7 +29,7 @@ class ListenerSettingsParserTest {
         assertThat(settings.name()).isEqualTo("tcp.external");
         assertThat(settings.enabled()).isTrue();
         assertThat(settings.socket().kind()).isEqualTo(ListenerKind.TCP);
-        assertThat(settings.socket().address().getPort()).isEqualTo(1883);
+        assertThat(settings.socket().address().text()).isEqualTo("0.0.0.0:1883");
         assertThat(settings.limits())
                 .isEqualTo(new ListenerSettings.Limits(1_024_000, 500, Duration.ofSeconds(30), 0, 0));
         assertThat(settings.proxyTimeout()).isNull();
@@ -94,7 +94,11 @@ class ListenerSettingsParserTest {
         assertThat(settings.name()).isEqualTo("other");
         assertThat(settings.enabled()).isFalse();
         assertThat(settings.socket().kind()).isEqualTo(ListenerKind.WSS);
-        assertThat(settings.socket().address().getAddress().isLoopbackAddress()).isTrue();
+        assertThat(((BindAddress.Ip) settings.socket().address())
+                        .address()
+                        .getAddress()
+                        .isLoopbackAddress())
+                .isTrue();
         assertThat(settings.tls().requireClient()).isTrue();
         assertThat(settings.tls().keyPassword()).isEqualTo("secret");
         assertThat(settings.tls().toString()).doesNotContain("secret");

@@ -62,6 +62,7 @@ record Configured(Map<String, Object> values) {
     }
 
     boolean isLoopbackListener() {
-        return ConfigValues.isLoopback(text("addr"));
+        return ConfigValues.isLoopback(text("addr"))
+                || ValueType.SocketAddress.unixPath(text("addr")).isPresent();
     }
 }

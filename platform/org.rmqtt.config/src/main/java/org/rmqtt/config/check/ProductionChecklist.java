@@ -210,9 +210,12 @@ final class ProductionChecklist {
                         "Probe /api/v1/health/ready from outside", finding(api.isEmpty(), "the HTTP API is disabled")));
     }
 
-    /** A loopback listener with the PROXY protocol serves the clients of its proxy. */
+    /** A loopback listener with the PROXY protocol or trusted proxies serves the clients of its proxy. */
     private static boolean isReachable(Configured listener) {
-        return !listener.isLoopbackListener() || listener.isTrue("proxy_protocol");
+        return !listener.isLoopbackListener()
+                || listener.isTrue("proxy_protocol")
+                || (listener.text("kind").startsWith("ws")
+                        && !listener.texts("trusted_proxies").isEmpty());
     }
 
     private List<String> listeners(Predicate<Configured> isOpen, String finding) {

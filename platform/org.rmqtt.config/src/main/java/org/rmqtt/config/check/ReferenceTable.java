@@ -151,6 +151,8 @@ public final class ReferenceTable {
             return "rate";
         } else if (type instanceof ValueType.Address) {
             return "`host:port`";
+        } else if (type instanceof ValueType.SocketAddress) {
+            return "`host:port` or `unix:path`";
         }
         return type.allowed().replaceFirst("^an? ", "");
     }

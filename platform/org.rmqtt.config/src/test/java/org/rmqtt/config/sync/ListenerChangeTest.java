@@ -3,9 +3,17 @@ package org.rmqtt.config.sync;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.test.support.Ports;
 
 class ListenerChangeTest {
@@ -29,5 +37,23 @@ class ListenerChangeTest {
 
         assertThatCode(() -> ListenerChange.check("wss.web", current, Collections.singletonMap("cert", null), DEFAULTS))
                 .doesNotThrowAnyException();
+    }
+
+    @Test
+    void aUnixSocketMayReplaceOnlyAStaleOne(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("s");
+        Map<String, Object> keys = Map.of("addr", "unix:" + file);
+        ThrowingCallable add = () -> ListenerChange.check("tcp.local", Map.of(), keys, Map.of());
+
+        assertThatCode(add).doesNotThrowAnyException();
+        try (ServerSocketChannel owner = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            owner.bind(UnixDomainSocketAddress.of(file));
+            assertThatThrownBy(add).hasMessageContaining("in use");
+            ListenerChange.check("tcp.local", keys, Map.of("max_inflight", 1), Map.of());
+        }
+        assertThatCode(add).doesNotThrowAnyException();
+        Files.delete(file);
+        Files.createFile(file);
+        assertThatThrownBy(add).hasMessageContaining("not a socket");
     }
 }

@@ -200,8 +200,8 @@ public final class Banner {
         for (ListenerInfo info : listeners) {
             access.warning(info).ifPresent(warning -> LOG.warn("{}", warning));
             String who = anonymous.contains(info.name()) ? ", anonymous clients allowed" : ", no anonymous clients";
-            lines.add(
-                    String.format("  %-18s %s", info.name(), address(info) + (info.boundAddress() == null ? "" : who)));
+            lines.add(String.format(
+                    "  %-18s %s", info.name(), address(info) + (info.address().isEmpty() ? "" : who)));
         }
         if (lines.size() == 1) {
             lines.add("  no listener is open");
@@ -223,14 +223,9 @@ public final class Banner {
     }
 
     private static String address(ListenerInfo info) {
-        InetSocketAddress bound = info.boundAddress();
-        if (bound == null) {
-            return "closed" + (info.trouble().isEmpty() ? "" : ": " + info.trouble());
-        }
-        String host = bound.getAddress().isAnyLocalAddress()
-                ? "0.0.0.0"
-                : bound.getAddress().getHostAddress();
-        return host + ":" + bound.getPort();
+        return info.address().isEmpty()
+                ? "closed" + (info.trouble().isEmpty() ? "" : ": " + info.trouble())
+                : info.addressDescription();
     }
 
     private static String plugins(PluginRegistry plugins) {

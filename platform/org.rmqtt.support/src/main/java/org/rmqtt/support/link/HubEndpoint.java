@@ -112,6 +112,7 @@ record HubEndpoint(String server, HubCertificate.Trust trust) {
                 .map(each -> new Listener(each.getKey().substring(prefix.length()), each.getValue()))
                 .filter(each ->
                         KINDS.contains(each.kind()) && !each.text("enable").equals("false"))
+                .filter(each -> !each.text("addr").matches("unix:.*\\D.*"))
                 .filter(each -> kind.isEmpty() || kind.equals(each.kind()))
                 .min(Comparator.comparing((Listener each) -> !each.port().equals(port))
                         .thenComparing(each -> isLoopback(each.host()))

@@ -111,7 +111,7 @@ final class TrialValues {
                     .toList();
         } else if (type instanceof ValueType.Rate) {
             return List.of("", "x", "0,1ms", "2147483648,1d", "1,0");
-        } else if (type instanceof ValueType.Address) {
+        } else if (type instanceof ValueType.Address || type instanceof ValueType.SocketAddress) {
             return List.of("", "x", "127.0.0.1:0", "127.0.0.1:65535", "127.0.0.1:65536");
         }
         Stream<Object> strings = type instanceof ValueType.Url url

@@ -200,7 +200,7 @@ public final class NodeActions {
             JsonObject row = new JsonObject();
             row.addProperty("name", listener.name());
             row.addProperty("kind", listener.kind());
-            row.addProperty("address", listener.boundAddress() == null ? null : Hosts.format(listener.boundAddress()));
+            row.addProperty("address", listener.address().isEmpty() ? null : listener.address());
             row.addProperty("connections", listener.connections());
             row.addProperty("accepted", listener.accepted());
             row.addProperty("refused", listener.refused());
