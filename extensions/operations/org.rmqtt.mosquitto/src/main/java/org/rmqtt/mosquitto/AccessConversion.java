@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.auth.file.TopicAccess;
 import org.rmqtt.support.hash.HashKind;
@@ -31,7 +30,9 @@ final class AccessConversion {
     /** The names of the copies, by kind and by original. */
     private final Map<String, Map<Path, String>> copies = new HashMap<>();
 
-    private final Map<Long, TopicAccess> accessByPort = new HashMap<>();
+    /** Listeners on different addresses can share a port. */
+    private final Map<Long, List<TopicAccess>> accessByPort = new HashMap<>();
+
     private final StringBuilder tables = new StringBuilder();
 
     AccessConversion(MosquittoConfig config, Output output) {
@@ -65,12 +66,11 @@ final class AccessConversion {
                         "allow_zero_length_clientid",
                         security.get("allow_zero_length_clientid").map(Option::flag))
                 .setIf("retain_available", config.global.get("retain_available").map(Option::flag))
-                .setIf("socket_domain", listener.get("socket_domain").map(option -> option.oneOf("ipv4", "ipv6")))
                 .setIf("max_payload_size", config.global.number(0, 268_435_455, "message_size_limit"));
         tables.append("\n[[listeners]]\n").append(toml);
-        accessByPort.put(
-                port,
-                TopicAccess.read(
+        accessByPort
+                .computeIfAbsent(port, any -> new ArrayList<>())
+                .add(TopicAccess.read(
                         acl.map(Option::path).orElse(null),
                         dynamic.map(Option::path).orElse(null)));
         if ((acl.isPresent() || dynamic.isPresent()) && config.global.flag("check_retain_source", true)) {
@@ -188,10 +188,11 @@ final class AccessConversion {
 
     /** Mosquitto withholds a retained message if its publisher may no longer publish it. */
     boolean deliversRetained(long port, String clientId, @Nullable String username, String topic) {
-        TopicAccess own = accessByPort.get(port);
+        // port 0 stands for a Unix socket, and for an unknown listener
+        List<TopicAccess> own = port == 0 ? null : accessByPort.get(port);
         return clientId.isEmpty()
                 || !config.global.flag("check_retain_source", true)
-                || (own == null ? accessByPort.values().stream() : Stream.of(own))
+                || (own == null ? accessByPort.values().stream().flatMap(List::stream) : own.stream())
                         .allMatch(access -> access.mayPublish(clientId, username, topic));
     }
 }

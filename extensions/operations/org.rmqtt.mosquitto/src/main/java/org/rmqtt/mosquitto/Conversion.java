@@ -62,7 +62,7 @@ final class Conversion {
             listener.url().ifPresent(urls::add);
         }
         if (listeners.isEmpty()) {
-            throw new IOException("Mosquitto has no MQTT listener on a TCP port; Unix sockets are not supported");
+            throw new IOException("Mosquitto has no MQTT listener");
         }
         access.finish();
         plugins(used);

@@ -9,13 +9,17 @@ import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.StandardProtocolFamily;
 import java.net.URL;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -32,6 +36,7 @@ import org.rmqtt.session.storage.disk.JournalFiller;
 
 /** {@code rmqttd import mosquitto}. */
 public final class ImportTool {
+    private static final String UNIX = "unix:";
     private static final Pattern URL = Pattern.compile("(tcp|tls)://(.+):(\\d{1,5})");
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final int PROBE_MILLIS = 2000;
@@ -84,7 +89,10 @@ public final class ImportTool {
             Conversion conversion = new Conversion(config, stored == null ? Set.of() : stored.clients.keySet(), output);
             write(output.files, output.directory);
             String url = options.getOrDefault(
-                    "--from", conversion.urls.stream().findFirst().orElse(""));
+                    "--from",
+                    conversion.urls.stream()
+                            .min(Comparator.comparing(each -> each.startsWith(UNIX)))
+                            .orElse(""));
             if (stored != null && (options.containsKey("--db") || !isRunning(url))) {
                 copyStored(stored, conversion, config);
             } else {
@@ -129,7 +137,20 @@ public final class ImportTool {
         }
     }
 
+    private static boolean isListening(String socketFile) {
+        try (SocketChannel socket = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.configureBlocking(false);
+            socket.connect(UnixDomainSocketAddress.of(socketFile));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     private static boolean isRunning(String url) {
+        if (url.startsWith(UNIX)) {
+            return isListening(url.substring(UNIX.length()));
+        }
         Matcher address = URL.matcher(url);
         if (!address.matches()) {
             return false;

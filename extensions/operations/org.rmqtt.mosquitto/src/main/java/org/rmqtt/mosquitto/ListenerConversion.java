@@ -27,6 +27,8 @@ final class ListenerConversion {
     private final Output output;
     private final TomlText toml = new TomlText();
     private final String host;
+    private final Optional<String> family;
+    private final Optional<Path> socketFile;
     private final long port;
     private final String kind;
 
@@ -39,7 +41,12 @@ final class ListenerConversion {
                 .map(option -> option.word(1))
                 .or(() -> listener.get("bind_address").map(option -> option.word(0)))
                 .orElse(config.isLocalOnly() ? "127.0.0.1" : "");
-        host = bound.isEmpty() ? "0.0.0.0" : bound.contains(":") ? "[" + bound + "]" : bound;
+        socketFile = port == 0 && !bound.isEmpty() ? Optional.of(socketFile(bound)) : Optional.empty();
+        family = listener.get("socket_domain")
+                .map(option -> option.oneOf("ipv4", "ipv6"))
+                .or(() -> familyOf(bound));
+        String wildcard = family.equals(Optional.of("ipv6")) ? "[::]" : "0.0.0.0";
+        host = bound.isEmpty() ? wildcard : bound.contains(":") ? "[" + bound + "]" : bound;
         boolean isWebSocket = listener.get("protocol")
                 .filter(option -> option.oneOf("mqtt", "websockets").equals("websockets"))
                 .isPresent();
@@ -48,8 +55,29 @@ final class ListenerConversion {
         kind = isWebSocket ? (isTls ? "wss" : "ws") : (isTls ? "tls" : "tcp");
     }
 
-    /** Where a client on this machine connects; empty for WebSocket and Unix sockets. */
+    /** In Mosquitto, a wildcard address accepts only its own IP version. */
+    private static Optional<String> familyOf(String host) {
+        if (host.equals("0.0.0.0")) {
+            return Optional.of("ipv4");
+        }
+        return host.matches("[0:]*:[0:]*") ? Optional.of("ipv6") : Optional.empty();
+    }
+
+    /** A relative path is assumed to be next to the configuration. */
+    private Path socketFile(String path) {
+        return listener.get("listener", "port")
+                .orElseThrow()
+                .main()
+                .toAbsolutePath()
+                .resolveSibling(path)
+                .normalize();
+    }
+
+    /** Where a client on this machine connects; empty for WebSocket on a port. */
     Optional<String> url() {
+        if (socketFile.isPresent()) {
+            return socketFile.map(file -> "unix:" + file);
+        }
         return port == 0 || kind.startsWith("ws")
                 ? Optional.empty()
                 : Optional.of(kind + "://" + (host.matches("0.0.0.0|\\[::]") ? "localhost" : host) + ":" + port);
@@ -61,12 +89,7 @@ final class ListenerConversion {
      * @param number makes its name unique
      */
     String convert(int number, AccessConversion access) throws IOException {
-        if (port == 0) {
-            output.omissions.add(
-                    listener.get("listener", "port").orElseThrow().describe("Unix sockets are not supported"));
-            return "";
-        }
-        toml.set("addr", host + ":" + port);
+        address();
         toml.set(
                 "allow_anonymous",
                 listener.get("listener_allow_anonymous", "allow_anonymous")
@@ -96,9 +119,22 @@ final class ListenerConversion {
         return "\n[listener." + kind + ".imported" + number + "]\n" + toml;
     }
 
+    private void address() {
+        if (port != 0) {
+            toml.set("addr", host + ":" + port).setIf("address_family", family);
+            return;
+        }
+        Option line = listener.get("listener", "port").orElseThrow();
+        Path file = socketFile.orElseThrow(() -> line.invalid("port 0 needs the path of a Unix socket"));
+        toml.set("addr", "unix:" + file);
+        output.notes.add(line.describe("the broker must be able to create " + file
+                + "; if its clients run as other users, set socket_permissions"));
+    }
+
     private void disable(Option option, String why) {
         toml.set("enable", false);
-        output.omissions.add(option.describe(why + "; the listener on port " + port + " is DISABLED"));
+        output.omissions.add(option.describe(
+                why + "; the listener on " + socketFile.map(Path::toString).orElse("port " + port) + " is DISABLED"));
     }
 
     private void protocols() {

@@ -54,6 +54,10 @@ class ImportToolTest {
                 "max_connections -1 | addr = \"127.0.0.1:1883\"",
                 "port 1884 | addr = \"0.0.0.0:1884\";allow_anonymous = false",
                 "listener 1884 ::1;allow_anonymous true # for now | addr = \"[::1]:1884\";allow_anonymous = true",
+                "listener 1 0.0.0.0 | addr = \"0.0.0.0:1\";address_family = \"ipv4\"",
+                "listener 1 :: | addr = \"[::]:1\";address_family = \"ipv6\"",
+                "listener 1;socket_domain ipv6 | addr = \"[::]:1\";address_family = \"ipv6\"",
+                "listener 0 /run/mqtt.sock | [listener.tcp.imported1];addr = \"unix:/run/mqtt.sock\"",
                 "listener 80 # web;protocol websockets | [listener.ws.imported1];addr = \"0.0.0.0:80\"",
                 "per_listener_settings true;listener 1;allow_anonymous true;listener 2 | 0:2\";allow_anonymous = false",
                 "log_type all | log.level = \"info\"",
@@ -102,6 +106,7 @@ class ImportToolTest {
     @ValueSource(
             strings = {
                 "listener http",
+                "listener 0",
                 "allow_anonymous yes",
                 "password_file missing",
                 "include_dir missing",
