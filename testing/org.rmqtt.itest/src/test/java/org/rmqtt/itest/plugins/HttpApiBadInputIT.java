@@ -228,6 +228,10 @@ class HttpApiBadInputIT {
         assertThat(raw("DELETE", "/api/v1/clients/witness", "evil.example"))
                 .contains("403")
                 .contains("names evil.example");
+        assertThat(new Api(broker, "X-Forwarded-For", "192.0.2.7")
+                        .get("/clients")
+                        .status())
+                .isEqualTo(403);
         api.await("/system/health", answer -> answer.status() == 200);
         assertThat(raw("GET", "/system/health", "evil.example")).contains("403").contains("names evil.example");
         assertThat(raw("GET", "/system/health", "localhost"))

@@ -87,6 +87,11 @@ public final class ApiGate {
             throw new ApiException(
                     403, "http_bearer_token is not set, so the API accepts requests on a loopback address only");
         }
+        if (RequestOrigin.isForwarded(request::getHeader)) {
+            throw new ApiException(
+                    403,
+                    "the request has passed a proxy; without an account or http_bearer_token only local requests are allowed");
+        }
         // a page of somebody else whose name leads to this address must not steer the broker
         String host = String.valueOf(request.getHeader("Host")).replaceAll(":\\d+$", "");
         if (!LOCAL_NAMES.contains(host)) {
