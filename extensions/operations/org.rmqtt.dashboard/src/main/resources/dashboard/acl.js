@@ -1,5 +1,5 @@
 // Reads and writes the rules of rmqtt-acl, and finds those that can never match. It follows RuleBook and TopicRule of the broker.
-import { contains } from "/dashboard/network.js";
+import { contains } from "./network.js";
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|'[^']*'|[\w+-]+|\S/g;
 const PLACEHOLDER = /%[cu]|\$\{/;

@@ -1,9 +1,12 @@
 // Calls of the HTTP API. The token stays in this tab.
-import { nodeName } from "/dashboard/nodes.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { nodeName } from "./nodes.js";
+import { fromServer, t } from "./words.js";
 
 const KEY = "rmqtt.token";
 const SCOPES = ["read", "operate", "administer"];
+
+// The path below which a proxy serves this node, or an empty string.
+export const prefix = new URL("..", import.meta.url).pathname.slice(0, -1);
 
 export const token = {
   get: () => sessionStorage.getItem(KEY) || "",
@@ -27,7 +30,7 @@ export async function send(method, path, body) {
   if (body !== undefined) headers["Content-Type"] = isJar ? "application/java-archive" : "application/json";
   // a trace is ended while its tab closes
   const request = { method, headers, body: isJar ? body : JSON.stringify(body), keepalive: method === "DELETE" };
-  const response = await fetch(location.origin + path, request).catch(() => {
+  const response = await fetch(location.origin + prefix + path, request).catch(() => {
     throw failure(0, t("The node that serves this page is unreachable."));
   });
   const type = response.headers.get("Content-Type") || "";

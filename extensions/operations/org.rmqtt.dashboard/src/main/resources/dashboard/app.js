@@ -1,13 +1,13 @@
 // The frame: menu, health strip and signing in. It draws the page that stands behind #.
 // A page is a function from its query to its content; it may have `seconds` after which it is drawn anew, and `leave`.
-import { caller, get, may } from "/dashboard/api.js";
-import { el, fill } from "/dashboard/dom.js";
-import { identity, restorePage, signInPage, signOut } from "/dashboard/login.js";
-import { menu, pages } from "/dashboard/menu.js";
-import { setHosts } from "/dashboard/nodes.js";
-import { strip } from "/dashboard/pages/alarms.js";
-import { badge, link } from "/dashboard/views.js";
-import { direction, language, LANGUAGES, speak, t } from "/dashboard/words.js";
+import { caller, get, may, prefix } from "./api.js";
+import { el, fill } from "./dom.js";
+import { identity, restorePage, signInPage, signOut } from "./login.js";
+import { menu, pages } from "./menu.js";
+import { setHosts } from "./nodes.js";
+import { strip } from "./pages/alarms.js";
+import { badge, link } from "./views.js";
+import { direction, language, LANGUAGES, speak, t } from "./words.js";
 
 const STRIP_MILLIS = 5000;
 // inside the web console, which has a menu of its own
@@ -49,8 +49,8 @@ function drawMenu() {
       {},
       identity(leave),
       menu.map((part) => el("div", { class: "part" }, Object.entries(part).map(entry))),
-      el("a", { href: "/dashboard/api.html" }, t("Try the API")),
-      may("administer") && el("a", { href: "/system/console" }, t("Web console")),
+      el("a", { href: "api.html" }, t("Try the API")),
+      may("administer") && !prefix && el("a", { href: "/system/console" }, t("Web console")),
       el("select", { "aria-label": t("Language"), onchange: (event) => speak(event.target.value) }, languages),
       language !== "en" && el("p", { class: "soft" }, t("Model-translated")),
     ),

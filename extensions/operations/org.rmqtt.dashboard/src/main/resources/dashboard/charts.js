@@ -1,8 +1,8 @@
 // Charts by uPlot, with a line for each node, or one line of values.
-import { el, island } from "/dashboard/dom.js";
-import { number, time } from "/dashboard/format.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { t } from "/dashboard/words.js";
+import { el, island } from "./dom.js";
+import { number, time } from "./format.js";
+import { nodeName } from "./nodes.js";
+import { t } from "./words.js";
 
 const HEIGHT = 170;
 const COLOURS = ["#2f7fe0", "#d9730d", "#1fa37a", "#b05cd6", "#d6456b", "#8a8f2a"];

@@ -1,5 +1,5 @@
 // Replaces Mermaid source with images. Mermaid runs in a frame of its own, because it needs the inline styles that this page forbids.
-import { el } from "/dashboard/dom.js";
+import { el } from "./dom.js";
 
 // An image needs a fixed size, and takes no HTML labels.
 const SIZED = { useMaxWidth: false };
@@ -16,7 +16,7 @@ async function image(mermaid, source, number) {
 export async function drawDiagrams(content) {
   const sources = [...content.querySelectorAll("pre > code.language-mermaid")];
   if (!sources.length) return;
-  const frame = el("iframe", { class: "offscreen", src: "/dashboard/diagram.html", inert: true });
+  const frame = el("iframe", { class: "offscreen", src: "diagram.html", inert: true });
   await new Promise((resolve) => {
     frame.addEventListener("load", resolve);
     document.body.append(frame);

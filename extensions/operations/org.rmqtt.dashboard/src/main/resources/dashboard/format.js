@@ -1,5 +1,5 @@
 // Numbers, times and payloads as people read them.
-import { language } from "/dashboard/words.js";
+import { language } from "./words.js";
 
 export const number = (value) => value.toLocaleString(language, { numberingSystem: "latn", maximumFractionDigits: Math.abs(value) < 10 ? 2 : 0 });
 

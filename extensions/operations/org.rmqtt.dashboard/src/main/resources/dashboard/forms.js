@@ -1,7 +1,7 @@
 // Forms, buttons and dialogs. Enter does what the main button does; an error is shown beside what was typed.
-import { withQuery } from "/dashboard/api.js";
-import { el, island, refresh } from "/dashboard/dom.js";
-import { t } from "/dashboard/words.js";
+import { withQuery } from "./api.js";
+import { el, island, refresh } from "./dom.js";
+import { t } from "./words.js";
 
 const labelled = (text, control, kind) => el("label", { class: kind, "data-key": control.name }, el("span", {}, t(text)), control);
 

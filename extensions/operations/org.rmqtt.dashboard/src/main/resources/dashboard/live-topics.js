@@ -1,6 +1,6 @@
 // The topics that are being published: a live trace, and a bounded history of what it has reported.
-import { call, filled, get } from "/dashboard/api.js";
-import { fromBase64 } from "/dashboard/format.js";
+import { call, filled, get } from "./api.js";
+import { fromBase64 } from "./format.js";
 
 const MAX_TOPICS = 5000;
 const MAX_SAMPLES = 100;

@@ -1,9 +1,9 @@
 // Signing in and out. A login is a cookie that scripts cannot read.
-import { caller, send, token } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { ask, button, field, form } from "/dashboard/forms.js";
-import { link } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { caller, prefix, send, token } from "./api.js";
+import { el } from "./dom.js";
+import { ask, button, field, form } from "./forms.js";
+import { link } from "./views.js";
+import { t } from "./words.js";
 
 const RETURN_TO = "rmqtt.return";
 
@@ -21,7 +21,7 @@ export async function signOut() {
 }
 
 async function singleSignOn() {
-  const { url } = await send("POST", "/login/sso");
+  const { url } = await send("POST", "/login/sso", { prefix });
   token.set("");
   sessionStorage.setItem(RETURN_TO, location.hash);
   // providers refuse to be shown in a frame

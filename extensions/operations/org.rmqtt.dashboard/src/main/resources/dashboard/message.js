@@ -1,9 +1,9 @@
 // The form of a message, and the topics that the broker knows of.
-import { call, get, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { toBase64 } from "/dashboard/format.js";
-import { area, ask, button, choice, field, flag, qos } from "/dashboard/forms.js";
-import { t } from "/dashboard/words.js";
+import { call, get, may } from "./api.js";
+import { el } from "./dom.js";
+import { toBase64 } from "./format.js";
+import { area, ask, button, choice, field, flag, qos } from "./forms.js";
+import { t } from "./words.js";
 
 const MOST_TOPICS = 500;
 

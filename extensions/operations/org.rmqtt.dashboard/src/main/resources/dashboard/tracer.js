@@ -1,8 +1,8 @@
 // One trace of the API, for as long as its page is open.
-import { call, filled, get } from "/dashboard/api.js";
-import { number } from "/dashboard/format.js";
-import { missing, warning } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { call, filled, get } from "./api.js";
+import { number } from "./format.js";
+import { missing, warning } from "./views.js";
+import { t } from "./words.js";
 
 const KEPT = 5000;
 

@@ -1,9 +1,9 @@
 // A form for each endpoint of openapi.json.
-import { call } from "/dashboard/api.js";
-import { download, el } from "/dashboard/dom.js";
+import { call, prefix } from "./api.js";
+import { download, el } from "./dom.js";
 
 const main = document.getElementById("endpoints");
-const description = await (await fetch(location.origin + "/dashboard/openapi.json")).json();
+const description = await (await fetch(location.origin + prefix + "/dashboard/openapi.json")).json();
 
 function form(path, method, operation) {
   const out = el("pre", { "aria-live": "polite" });

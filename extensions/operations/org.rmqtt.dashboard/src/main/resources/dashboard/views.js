@@ -1,9 +1,9 @@
 // What pages are made of. Heads and labels are translated here; cells are shown as they come.
-import { withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes, fromBase64, number, readable } from "/dashboard/format.js";
-import { nodeDetails, nodeName } from "/dashboard/nodes.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { withQuery } from "./api.js";
+import { el } from "./dom.js";
+import { bytes, fromBase64, number, readable } from "./format.js";
+import { nodeDetails, nodeName } from "./nodes.js";
+import { fromServer, t } from "./words.js";
 
 const SHORT = 90;
 const TITLED = 24;

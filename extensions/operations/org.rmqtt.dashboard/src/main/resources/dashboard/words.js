@@ -1,6 +1,6 @@
 // The languages. English is written where it is shown; {0}, {1} are filled in. Any other language is a file in lang/, loaded on demand.
-import { matcher } from "/dashboard/matcher.js";
-import { withNodeNames } from "/dashboard/nodes.js";
+import { matcher } from "./matcher.js";
+import { withNodeNames } from "./nodes.js";
 
 const KEY = "rmqtt.language";
 export const LANGUAGES = {
@@ -23,7 +23,7 @@ const wanted = [localStorage.getItem(KEY) ?? "", ...navigator.languages].map(cod
 
 // The translations by their English texts, which en.js has under the same codes.
 async function load(name) {
-  const [english, other] = await Promise.all(["en", name].map((each) => import(`/dashboard/lang/${each}.js`)));
+  const [english, other] = await Promise.all(["en", name].map((each) => import(`./lang/${each}.js`)));
   const join = (section) => Object.fromEntries(Object.entries(other[section]).map(([code, text]) => [english[section][code], text]));
   return { ui: join("ui"), server: join("server") };
 }

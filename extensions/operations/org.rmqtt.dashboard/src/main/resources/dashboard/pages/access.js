@@ -1,12 +1,12 @@
 // The pages that say who may connect: users and bans.
-import { call, everywhere, failedNodes, get, may, withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { ask, button, choice, field, form, search, tell } from "/dashboard/forms.js";
-import { contains } from "/dashboard/network.js";
-import { nodeNames } from "/dashboard/nodes.js";
-import { inactiveNodes, startEverywhere } from "/dashboard/pages/plugins.js";
-import { clientLink, heading, more, note, short, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { call, everywhere, failedNodes, get, may, withQuery } from "../api.js";
+import { el } from "../dom.js";
+import { ask, button, choice, field, form, search, tell } from "../forms.js";
+import { contains } from "../network.js";
+import { nodeNames } from "../nodes.js";
+import { inactiveNodes, startEverywhere } from "./plugins.js";
+import { clientLink, heading, more, note, short, table } from "../views.js";
+import { t } from "../words.js";
 
 const LIMIT = 200;
 const NAMED = 20;

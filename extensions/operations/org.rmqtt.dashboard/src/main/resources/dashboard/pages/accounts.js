@@ -1,11 +1,11 @@
 // The operators' local accounts, and who is signed in.
-import { call, caller, get, withQuery } from "/dashboard/api.js";
-import { time } from "/dashboard/format.js";
-import { ask, button, choice, field, form, risky, tell } from "/dashboard/forms.js";
-import { newPassword, signIn } from "/dashboard/login.js";
-import { SCOPES } from "/dashboard/pages/tokens.js";
-import { actions, heading, keyed, missing, note, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { call, caller, get, withQuery } from "../api.js";
+import { time } from "../format.js";
+import { ask, button, choice, field, form, risky, tell } from "../forms.js";
+import { newPassword, signIn } from "../login.js";
+import { SCOPES } from "./tokens.js";
+import { actions, heading, keyed, missing, note, table } from "../views.js";
+import { t } from "../words.js";
 
 const nameField = () => field("name", "Name", { required: true, autocomplete: "off", autocapitalize: "none" });
 

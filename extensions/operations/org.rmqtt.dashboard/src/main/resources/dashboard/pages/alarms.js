@@ -1,9 +1,9 @@
 // Is it well, what is being lost, and whose is it.
-import { get } from "/dashboard/api.js";
-import { duration, time } from "/dashboard/format.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { badge, clientLink, heading, keyed, link, missing, short, table } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { get } from "../api.js";
+import { duration, time } from "../format.js";
+import { nodeName } from "../nodes.js";
+import { badge, clientLink, heading, keyed, link, missing, short, table } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const IN_STRIP = 3;
 const PAGES = { listeners: "listeners", certificate: "listeners", plugin: "plugins", security: "plugins", bridge: "bridges", queue: "queues", node: "cluster", cluster: "cluster", update: "cluster", copies: "stored", space: "space" };

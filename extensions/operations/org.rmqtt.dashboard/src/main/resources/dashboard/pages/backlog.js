@@ -1,9 +1,9 @@
 // The in-flight and queued messages of a session, a work queue or a bridge. Listing them consumes nothing.
-import { get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes, duration, fromBase64 } from "/dashboard/format.js";
-import { actions, badge, clientLink, keyed, link, long, note, PAGE, payload, PAYLOAD_BYTES, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { get } from "../api.js";
+import { el } from "../dom.js";
+import { bytes, duration, fromBase64 } from "../format.js";
+import { actions, badge, clientLink, keyed, link, long, note, PAGE, payload, PAYLOAD_BYTES, table } from "../views.js";
+import { t } from "../words.js";
 
 const STATES = {
   awaiting_pubrel: () => t("Awaiting {0}", "PUBREL"),

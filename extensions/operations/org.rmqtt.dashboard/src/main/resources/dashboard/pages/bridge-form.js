@@ -1,13 +1,13 @@
 // The dialog that adds or edits a bridge: the form of its table, with a connection test and a preview.
-import { call, caller, everywhere, get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { ask, choice } from "/dashboard/forms.js";
-import { KAFKA, kindOf, KINDS, needed, pluginOf, PRESETS, SYSTEMS } from "/dashboard/pages/bridge-kinds.js";
-import { previewBox } from "/dashboard/pages/bridge-preview.js";
-import { listEverywhere, startEverywhere } from "/dashboard/pages/plugins.js";
-import { tableFields } from "/dashboard/pages/table-fields.js";
-import { declaredKeys, freePrefix, prefixed, tableNamed } from "/dashboard/pages/tables.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, caller, everywhere, get } from "../api.js";
+import { el } from "../dom.js";
+import { ask, choice } from "../forms.js";
+import { KAFKA, kindOf, KINDS, needed, pluginOf, PRESETS, SYSTEMS } from "./bridge-kinds.js";
+import { previewBox } from "./bridge-preview.js";
+import { listEverywhere, startEverywhere } from "./plugins.js";
+import { tableFields } from "./table-fields.js";
+import { declaredKeys, freePrefix, prefixed, tableNamed } from "./tables.js";
+import { fromServer, t } from "../words.js";
 
 const withoutRemoved = (keys) => Object.fromEntries(Object.entries(keys).filter(([, value]) => value !== null));
 const onThisNode = (plugin) => ({ plugin, list: "bridges", nodes: [caller.node_id] });

@@ -1,5 +1,5 @@
 // Translated labels and examples for the forms of the shipped bridges. Any other bridge gets a form from its declared keys.
-import { area, choice, field } from "/dashboard/forms.js";
+import { area, choice, field } from "../forms.js";
 
 export const SYSTEMS = { mqtt: "MQTT", kafka: "Kafka", nats: "NATS", pulsar: "Pulsar", reductstore: "ReductStore", sql: "SQL", influxdb: "InfluxDB", http: "HTTP" };
 

@@ -1,9 +1,9 @@
 // The test box of the bridge form: shows what the entries would make of a pasted or a live message.
-import { call } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { area, button, field } from "/dashboard/forms.js";
-import { Tracer } from "/dashboard/tracer.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call } from "../api.js";
+import { el } from "../dom.js";
+import { area, button, field } from "../forms.js";
+import { Tracer } from "../tracer.js";
+import { fromServer, t } from "../words.js";
 
 const WAIT_SECONDS = 30;
 

@@ -1,16 +1,16 @@
 // The page of the bridges: one card for each, with what can be done to it.
-import { call, everywhere, get, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes, duration, number } from "/dashboard/format.js";
-import { button, risky, tell } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { backlogLink } from "/dashboard/pages/backlog.js";
-import { addBridge, editBridge } from "/dashboard/pages/bridge-form.js";
-import { kindOf } from "/dashboard/pages/bridge-kinds.js";
-import { skipButton } from "/dashboard/pages/dead-letters.js";
-import { addLink } from "/dashboard/pages/link-form.js";
-import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, everywhere, get, may } from "../api.js";
+import { el } from "../dom.js";
+import { bytes, duration, number } from "../format.js";
+import { button, risky, tell } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { backlogLink } from "./backlog.js";
+import { addBridge, editBridge } from "./bridge-form.js";
+import { kindOf } from "./bridge-kinds.js";
+import { skipButton } from "./dead-letters.js";
+import { addLink } from "./link-form.js";
+import { actions, badge, link, list, loss, note } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const TONES = { connected: "good", down: "bad" };
 

@@ -1,16 +1,16 @@
 // One client: where it is, and why it does not get its messages.
-import { call, get, may, withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { duration, number, time } from "/dashboard/format.js";
-import { ask, button, field, qos, risky } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { banFields, bansOf } from "/dashboard/pages/access.js";
-import { causesOf } from "/dashboard/pages/alarms.js";
-import { backlogLink } from "/dashboard/pages/backlog.js";
-import { presence } from "/dashboard/pages/clients.js";
-import { throttleTable } from "/dashboard/pages/throttled.js";
-import { actions, excerpt, group, heading, link, list, long, missing, note, short, table, warning, yesOrNo } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, get, may, withQuery } from "../api.js";
+import { el } from "../dom.js";
+import { duration, number, time } from "../format.js";
+import { ask, button, field, qos, risky } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { banFields, bansOf } from "./access.js";
+import { causesOf } from "./alarms.js";
+import { backlogLink } from "./backlog.js";
+import { presence } from "./clients.js";
+import { throttleTable } from "./throttled.js";
+import { actions, excerpt, group, heading, link, list, long, missing, note, short, table, warning, yesOrNo } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const VERSIONS = { 3: "3.1", 4: "3.1.1", 5: "5.0" };
 const CAUSES = {

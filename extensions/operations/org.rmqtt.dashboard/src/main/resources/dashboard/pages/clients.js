@@ -1,12 +1,12 @@
 // Sessions of all nodes: all of them, and those that outlive their connections.
-import { get, withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes } from "/dashboard/format.js";
-import { choice, field, search } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { lacking } from "/dashboard/pages/plugins.js";
-import { badge, clientLink, link, list, missing, PAGE, pager, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { get, withQuery } from "../api.js";
+import { el } from "../dom.js";
+import { bytes } from "../format.js";
+import { choice, field, search } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { lacking } from "./plugins.js";
+import { badge, clientLink, link, list, missing, PAGE, pager, table } from "../views.js";
+import { t } from "../words.js";
 
 export const presence = (session) => (session.connected ? badge("good", t("connected")) : badge("soft", t("offline")));
 

@@ -1,11 +1,11 @@
 // What the cluster can survive: the loss of a zone, and a rollback of its last update.
-import { call, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { time } from "/dashboard/format.js";
-import { risky } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { actions, badge, heading, note, table, warning, yesOrNo } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, may } from "../api.js";
+import { el } from "../dom.js";
+import { time } from "../format.js";
+import { risky } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { actions, badge, heading, note, table, warning, yesOrNo } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 export function zones(report) {
   const names = (nodes) => nodes.map(nodeName).join(", ");

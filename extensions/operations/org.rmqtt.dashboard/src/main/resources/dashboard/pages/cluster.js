@@ -1,11 +1,11 @@
 // The nodes as members of a cluster, and what is under way between them.
-import { call, everywhere, get, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { ask, button, field, risky } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { update, zones } from "/dashboard/pages/cluster-safety.js";
-import { actions, badge, heading, long, nodeCell, table } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, everywhere, get, may } from "../api.js";
+import { el } from "../dom.js";
+import { ask, button, field, risky } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { update, zones } from "./cluster-safety.js";
+import { actions, badge, heading, long, nodeCell, table } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 function buttons({ node_id, error, member, leader_id }, isRaft) {
   const lead = () => ask(t("Transfer leadership to node {0}? Clients stay connected.", nodeName(node_id)), "Make leader", () => everywhere("PUT", "/cluster/leader", { node_id }));

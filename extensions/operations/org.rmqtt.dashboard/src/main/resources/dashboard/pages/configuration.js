@@ -1,10 +1,10 @@
 // Each configuration key of a node, with its source and the values that it overrides.
-import { caller, get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { choice, field, search } from "/dashboard/forms.js";
-import { nodeOptions } from "/dashboard/nodes.js";
-import { keyed, long, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { caller, get } from "../api.js";
+import { el } from "../dom.js";
+import { choice, field, search } from "../forms.js";
+import { nodeOptions } from "../nodes.js";
+import { keyed, long, table } from "../views.js";
+import { t } from "../words.js";
 
 const shown = ({ value }) => el("div", { class: "code" }, value === "" ? t("not set") : long(value));
 const source = (each) => [each.source, each.location && el("div", { class: "soft" }, long(each.location))];

@@ -1,9 +1,9 @@
 // The dead letters of one bridge or work queue, with their reasons.
-import { call, get, may, withQuery } from "/dashboard/api.js";
-import { number, time } from "/dashboard/format.js";
-import { button, risky, tell } from "/dashboard/forms.js";
-import { actions, clientLink, excerpt, keyed, link, note, PAGE, PAYLOAD_BYTES, table } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, get, may, withQuery } from "../api.js";
+import { number, time } from "../format.js";
+import { button, risky, tell } from "../forms.js";
+import { actions, clientLink, excerpt, keyed, link, note, PAGE, PAYLOAD_BYTES, table } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 // The button that unblocks the bridge or queue at a path.
 export const skipButton = (path) =>

@@ -1,9 +1,9 @@
 // Files to take away.
-import { call, caller } from "/dashboard/api.js";
-import { download } from "/dashboard/dom.js";
-import { button } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { actions, group, note } from "/dashboard/views.js";
+import { call, caller } from "../api.js";
+import { download } from "../dom.js";
+import { button } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { actions, group, note } from "../views.js";
 
 const offer = (title, text, path, name) =>
   group(title, note(text, nodeName(caller.node_id)), actions(button("Download", async () => download(name, await call("POST", path)))));

@@ -1,10 +1,10 @@
 // The versions of the cluster configuration.
-import { everywhere, get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { time } from "/dashboard/format.js";
-import { risky } from "/dashboard/forms.js";
-import { keyed, long, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { everywhere, get } from "../api.js";
+import { el } from "../dom.js";
+import { time } from "../format.js";
+import { risky } from "../forms.js";
+import { keyed, long, table } from "../views.js";
+import { t } from "../words.js";
 
 const value = (text) => el("div", { class: "code" }, text === null ? t("not set") : long(text));
 

@@ -1,11 +1,11 @@
 // The jars in each node's --plugins-dir directory: upload, roll back, remove.
-import { call, caller, get, withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes } from "/dashboard/format.js";
-import { ask, button, field, risky } from "/dashboard/forms.js";
-import { nodeName, nodeNames } from "/dashboard/nodes.js";
-import { actions, heading, missing, table } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, caller, get, withQuery } from "../api.js";
+import { el } from "../dom.js";
+import { bytes } from "../format.js";
+import { ask, button, field, risky } from "../forms.js";
+import { nodeName, nodeNames } from "../nodes.js";
+import { actions, heading, missing, table } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const HASH_CHARS = 8;
 

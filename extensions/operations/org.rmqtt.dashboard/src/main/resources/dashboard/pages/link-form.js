@@ -1,9 +1,9 @@
 // Grants a link, and hands over the file for the site. The file has the only copy of the secret.
-import { call } from "/dashboard/api.js";
-import { download, el } from "/dashboard/dom.js";
-import { area, ask, button, field, flag, tell } from "/dashboard/forms.js";
-import { actions, note, warning } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call } from "../api.js";
+import { download, el } from "../dom.js";
+import { area, ask, button, field, flag, tell } from "../forms.js";
+import { actions, note, warning } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const lines = (text) => text.split("\n").map((line) => line.trim()).filter(Boolean);
 

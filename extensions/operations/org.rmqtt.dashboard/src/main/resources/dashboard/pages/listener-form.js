@@ -1,10 +1,10 @@
 // The dialog that adds, edits or deletes a listener, on one node or on all.
-import { call, get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { ask, choice, field } from "/dashboard/forms.js";
-import { nodeName, nodeNames } from "/dashboard/nodes.js";
-import { control, edits, folded, nodeChoice, withValues } from "/dashboard/pages/settings.js";
-import { t } from "/dashboard/words.js";
+import { call, get } from "../api.js";
+import { el } from "../dom.js";
+import { ask, choice, field } from "../forms.js";
+import { nodeName, nodeNames } from "../nodes.js";
+import { control, edits, folded, nodeChoice, withValues } from "./settings.js";
+import { t } from "../words.js";
 
 const KINDS = ["tcp", "tls", "ws", "wss", "quic"];
 const MAIN = { addr: "Address", allow_anonymous: "Allow clients without a user name", enable: "Enabled" };

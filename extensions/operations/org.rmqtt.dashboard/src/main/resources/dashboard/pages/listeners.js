@@ -1,11 +1,11 @@
 // Where clients connect.
-import { get, may } from "/dashboard/api.js";
-import { number, time } from "/dashboard/format.js";
-import { button } from "/dashboard/forms.js";
-import { nodeName, nodeNames } from "/dashboard/nodes.js";
-import { addListener, deleteListener, editListener } from "/dashboard/pages/listener-form.js";
-import { actions, badge, link, missing, table, warning } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { get, may } from "../api.js";
+import { number, time } from "../format.js";
+import { button } from "../forms.js";
+import { nodeName, nodeNames } from "../nodes.js";
+import { addListener, deleteListener, editListener } from "./listener-form.js";
+import { actions, badge, link, missing, table, warning } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const flat = (rows) => rows.flatMap((row) => (row.listeners ?? []).map((listener) => ({ node: row.node_id, ...listener })));
 

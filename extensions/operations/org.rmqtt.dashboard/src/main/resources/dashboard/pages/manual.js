@@ -1,10 +1,10 @@
 // Shows a page of the manual, which is part of this bundle.
-import { withQuery } from "/dashboard/api.js";
-import { drawDiagrams } from "/dashboard/diagrams.js";
-import { el, island } from "/dashboard/dom.js";
-import { note } from "/dashboard/views.js";
+import { prefix, withQuery } from "../api.js";
+import { drawDiagrams } from "../diagrams.js";
+import { el, island } from "../dom.js";
+import { note } from "../views.js";
 
-const ROOT = location.origin + "/dashboard/manual/";
+const ROOT = location.origin + prefix + "/dashboard/manual/";
 const PAGE = /^([a-z-]+\/)*\w[\w.-]*\.md$/;
 
 // As GitHub derives it.
@@ -18,7 +18,7 @@ function redirect(link, base) {
 }
 
 async function render(markdown, base) {
-  const { Marked } = await import("/dashboard/lib/marked.esm.js");
+  const { Marked } = await import("../lib/marked.esm.js");
   // markup in a page is shown as text
   const html = ({ text }) => (text.startsWith("<!--") ? "" : el("span", {}, text).innerHTML);
   const { content } = Object.assign(el("template"), { innerHTML: new Marked({ renderer: { html } }).parse(markdown) });

@@ -1,12 +1,12 @@
 // Messages that the broker keeps for no session: retained and delayed ones.
-import { call, get, may, withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { duration, time } from "/dashboard/format.js";
-import { field, risky, search } from "/dashboard/forms.js";
-import { publishButton } from "/dashboard/message.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { clientLink, excerpt, link, missing, more, PAGE, pager, PAYLOAD_BYTES, short, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { call, get, may, withQuery } from "../api.js";
+import { el } from "../dom.js";
+import { duration, time } from "../format.js";
+import { field, risky, search } from "../forms.js";
+import { publishButton } from "../message.js";
+import { nodeName } from "../nodes.js";
+import { clientLink, excerpt, link, missing, more, PAGE, pager, PAYLOAD_BYTES, short, table } from "../views.js";
+import { t } from "../words.js";
 
 // # matches no topic that begins with $.
 const OF_TENANTS = "$tenant/#";

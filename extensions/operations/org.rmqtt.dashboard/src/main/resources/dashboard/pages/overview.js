@@ -1,11 +1,11 @@
 // The sums of all nodes, their past, and their machines.
-import { get } from "/dashboard/api.js";
-import { chart, rate } from "/dashboard/charts.js";
-import { el } from "/dashboard/dom.js";
-import { bytes, duration, number } from "/dashboard/format.js";
-import { openDoors } from "/dashboard/pages/listeners.js";
-import { actions, badge, heading, link, list, nodeCell, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { get } from "../api.js";
+import { chart, rate } from "../charts.js";
+import { el } from "../dom.js";
+import { bytes, duration, number } from "../format.js";
+import { openDoors } from "./listeners.js";
+import { actions, badge, heading, link, list, nodeCell, table } from "../views.js";
+import { t } from "../words.js";
 
 const RANGES = [
   { minutes: 10, step: 5, text: "10 minutes" },

@@ -1,12 +1,12 @@
 // The dialog that configures a plug-in: a field for each plain key, and a row for each table of its lists.
-import { get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { ask, button, field } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { change, changes, control, hint, nodeChoice, withValues } from "/dashboard/pages/settings.js";
-import { addTable, deleteTable, editTable, listsOf, nearest, tablesOf, titleOf } from "/dashboard/pages/tables.js";
-import { actions, short } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { get } from "../api.js";
+import { el } from "../dom.js";
+import { ask, button, field } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { change, changes, control, hint, nodeChoice, withValues } from "./settings.js";
+import { addTable, deleteTable, editTable, listsOf, nearest, tablesOf, titleOf } from "./tables.js";
+import { actions, short } from "../views.js";
+import { t } from "../words.js";
 
 async function listSection(place) {
   const section = el("section", { class: "stack", "data-key": place.list });

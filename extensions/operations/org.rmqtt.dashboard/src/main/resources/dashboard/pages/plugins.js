@@ -1,14 +1,14 @@
 // A row for each plug-in, a column for each node.
-import { everywhere, get, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { number } from "/dashboard/format.js";
-import { ask, button } from "/dashboard/forms.js";
-import { nodeName, nodeNames } from "/dashboard/nodes.js";
-import { jars } from "/dashboard/pages/jars.js";
-import { configure } from "/dashboard/pages/plugin-form.js";
-import { change, nodeChoice } from "/dashboard/pages/settings.js";
-import { actions, badge, long, missing, table, warning } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { everywhere, get, may } from "../api.js";
+import { el } from "../dom.js";
+import { number } from "../format.js";
+import { ask, button } from "../forms.js";
+import { nodeName, nodeNames } from "../nodes.js";
+import { jars } from "./jars.js";
+import { configure } from "./plugin-form.js";
+import { change, nodeChoice } from "./settings.js";
+import { actions, badge, long, missing, table, warning } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const WITHOUT_KEYS = ["rmqtt-counter", "rmqtt-session-storage-redis"];
 const TONES = { ACTIVE: "good", BUILT_IN: "good", STOPPED: "soft" };

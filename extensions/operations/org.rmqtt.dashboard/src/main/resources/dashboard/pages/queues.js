@@ -1,15 +1,15 @@
 // The work queues: one card for each, with its metrics and actions.
-import { call, get, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes, duration, number } from "/dashboard/format.js";
-import { button, risky } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { backlogLink } from "/dashboard/pages/backlog.js";
-import { skipButton } from "/dashboard/pages/dead-letters.js";
-import { listEverywhere, startEverywhere } from "/dashboard/pages/plugins.js";
-import { addTable, deleteTable, editTable, tableNamed } from "/dashboard/pages/tables.js";
-import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { call, get, may } from "../api.js";
+import { el } from "../dom.js";
+import { bytes, duration, number } from "../format.js";
+import { button, risky } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { backlogLink } from "./backlog.js";
+import { skipButton } from "./dead-letters.js";
+import { listEverywhere, startEverywhere } from "./plugins.js";
+import { addTable, deleteTable, editTable, tableNamed } from "./tables.js";
+import { actions, badge, link, list, loss, note } from "../views.js";
+import { t } from "../words.js";
 
 const PLUGIN = "rmqtt-queue";
 const path = (row) => "/queues/" + encodeURIComponent(row.name);

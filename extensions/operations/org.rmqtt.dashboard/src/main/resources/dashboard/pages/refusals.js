@@ -1,11 +1,11 @@
 // Why clients cannot connect.
-import { get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { number, time } from "/dashboard/format.js";
-import { field, search } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { clientLink, keyed, link, missing, more, note, PAGE, table } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { get } from "../api.js";
+import { el } from "../dom.js";
+import { number, time } from "../format.js";
+import { field, search } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { clientLink, keyed, link, missing, more, note, PAGE, table } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const row = (each) =>
   keyed(JSON.stringify([each.node_id, each.listener, each.ip_address, each.clientid, each.username, each.reason]), [

@@ -1,11 +1,11 @@
 // The rules of rmqtt-acl in their order. Edits go into a draft, because a saved order applies to connected clients at once.
-import { parse, shadows, write } from "/dashboard/acl.js";
-import { call, everywhere, filled, get, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { area, ask, button, choice, field, form } from "/dashboard/forms.js";
-import { lacking } from "/dashboard/pages/plugins.js";
-import { actions, badge, heading, keyed, note, table, warning } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { parse, shadows, write } from "../acl.js";
+import { call, everywhere, filled, get, may } from "../api.js";
+import { el } from "../dom.js";
+import { area, ask, button, choice, field, form } from "../forms.js";
+import { lacking } from "./plugins.js";
+import { actions, badge, heading, keyed, note, table, warning } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const ACTIONS = { pubsub: "Publish and subscribe", publish: "Publish", subscribe: "Subscribe", connect: "Connect", all: "All actions" };
 // the rules as they were loaded, and as they are edited; null without unsaved changes

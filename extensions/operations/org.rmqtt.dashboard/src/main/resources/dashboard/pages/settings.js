@@ -1,9 +1,9 @@
 // The fields of a form, made from a description of the keys and from the further keys that have values.
-import { call, everywhere } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { area, choice, field, flag } from "/dashboard/forms.js";
-import { nodeOptions } from "/dashboard/nodes.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, everywhere } from "../api.js";
+import { el } from "../dom.js";
+import { area, choice, field, flag } from "../forms.js";
+import { nodeOptions } from "../nodes.js";
+import { fromServer, t } from "../words.js";
 
 export const nodeChoice = (nodes, isCluster) => isCluster && choice(":node", "On node", [["", "All nodes"], ...nodeOptions(nodes)]);
 

@@ -1,11 +1,11 @@
 // The stores that all clients share, and their largest owners.
-import { call, get, may, withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes } from "/dashboard/format.js";
-import { flag, risky } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { badge, clientLink, keyed, link, missing, note, short, table } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { call, get, may, withQuery } from "../api.js";
+import { el } from "../dom.js";
+import { bytes } from "../format.js";
+import { flag, risky } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { badge, clientLink, keyed, link, missing, note, short, table } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const STORES = { journal: "Disk usage", state: "Memory for client state", retained: "Retained messages", delayed: "Delayed messages", wills: "Will" };
 const DATA = { sessions: "Sessions", retained: "Retained messages", delayed: "Delayed messages" };

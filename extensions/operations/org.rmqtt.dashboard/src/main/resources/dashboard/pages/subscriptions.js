@@ -1,8 +1,8 @@
 // Who has subscribed to what, and on which nodes.
-import { get } from "/dashboard/api.js";
-import { field, search } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { clientLink, heading, more, table } from "/dashboard/views.js";
+import { get } from "../api.js";
+import { field, search } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { clientLink, heading, more, table } from "../views.js";
 
 const LIMIT = 200;
 

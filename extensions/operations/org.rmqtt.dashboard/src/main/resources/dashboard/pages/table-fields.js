@@ -1,7 +1,7 @@
 // The fields for one table of a list, generated from the keys that its plug-in declares.
-import { area } from "/dashboard/forms.js";
-import { control, edits, folded, hint, withValues } from "/dashboard/pages/settings.js";
-import { t } from "/dashboard/words.js";
+import { area } from "../forms.js";
+import { control, edits, folded, hint, withValues } from "./settings.js";
+import { t } from "../words.js";
 
 const CREDENTIAL = /username$|password$|token$|^auth\.|cert|client_key|tls|ssl|sasl|security/;
 

@@ -1,11 +1,11 @@
 // Adds, edits and deletes the tables of a list in a plug-in's configuration, such as [[queues]].
 // A place is { plugin, list, nodes, isCluster, hasChoice }; with hasChoice, a dialog offers to change a single node.
-import { caller, get } from "/dashboard/api.js";
-import { ask } from "/dashboard/forms.js";
-import { nodeName, nodeNames } from "/dashboard/nodes.js";
-import { change, nodeChoice } from "/dashboard/pages/settings.js";
-import { below, tableFields } from "/dashboard/pages/table-fields.js";
-import { t } from "/dashboard/words.js";
+import { caller, get } from "../api.js";
+import { ask } from "../forms.js";
+import { nodeName, nodeNames } from "../nodes.js";
+import { change, nodeChoice } from "./settings.js";
+import { below, tableFields } from "./table-fields.js";
+import { t } from "../words.js";
 
 export const nearest = (nodes) => (nodes.includes(caller.node_id) ? caller.node_id : nodes[0]);
 export const prefixed = (prefix, keys) => Object.fromEntries(Object.entries(keys).map(([key, value]) => [prefix + key, value]));

@@ -1,10 +1,10 @@
 // The clients that the nodes slow down, and why.
-import { get } from "/dashboard/api.js";
-import { time } from "/dashboard/format.js";
-import { choice, search } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { clientLink, keyed, link, missing, more, note, PAGE, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { get } from "../api.js";
+import { time } from "../format.js";
+import { choice, search } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { clientLink, keyed, link, missing, more, note, PAGE, table } from "../views.js";
+import { t } from "../words.js";
 
 const REASONS = {
   packet_flood: "Packet flood",

@@ -1,11 +1,11 @@
 // Who may use the API, and what they have changed.
-import { call, caller, get, withQuery } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { time } from "/dashboard/format.js";
-import { choice, field, form, risky, search, tell } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { badge, heading, missing, PAGE, pager, table, warning } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { call, caller, get, withQuery } from "../api.js";
+import { el } from "../dom.js";
+import { time } from "../format.js";
+import { choice, field, form, risky, search, tell } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { badge, heading, missing, PAGE, pager, table, warning } from "../views.js";
+import { t } from "../words.js";
 
 export const SCOPES = [
   ["read", "read: view only"],

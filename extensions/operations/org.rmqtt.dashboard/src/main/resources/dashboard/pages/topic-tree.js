@@ -1,12 +1,12 @@
 // The tree of live topics, retained topics and topic filters, and the last message and the charts of one topic.
-import { may } from "/dashboard/api.js";
-import { plot } from "/dashboard/charts.js";
-import { el, refresh } from "/dashboard/dom.js";
-import { bytes, clock, fromBase64, number, readable } from "/dashboard/format.js";
-import { button, field, form } from "/dashboard/forms.js";
-import { LiveTopics } from "/dashboard/live-topics.js";
-import { actions, badge, clientLink, heading, list, missing, note, short, warning } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { may } from "../api.js";
+import { plot } from "../charts.js";
+import { el, refresh } from "../dom.js";
+import { bytes, clock, fromBase64, number, readable } from "../format.js";
+import { button, field, form } from "../forms.js";
+import { LiveTopics } from "../live-topics.js";
+import { actions, badge, clientLink, heading, list, missing, note, short, warning } from "../views.js";
+import { t } from "../words.js";
 
 const MAX_DEPTH = 12;
 const MAX_BRANCHES = 500;

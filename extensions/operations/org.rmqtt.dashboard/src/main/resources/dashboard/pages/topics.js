@@ -1,15 +1,15 @@
 // What would happen to a message, what goes through which topic, and the tree.
-import { get, may } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { bytes } from "/dashboard/format.js";
-import { button, field, form, qos } from "/dashboard/forms.js";
-import { knownTopics, publishButton, suggestions } from "/dashboard/message.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { verdict } from "/dashboard/pages/rules.js";
-import { leaveTopicTree, topicTree } from "/dashboard/pages/topic-tree.js";
-import { Tracer } from "/dashboard/tracer.js";
-import { actions, badge, clientLink, heading, link, more, note, PAGE, table } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { get, may } from "../api.js";
+import { el } from "../dom.js";
+import { bytes } from "../format.js";
+import { button, field, form, qos } from "../forms.js";
+import { knownTopics, publishButton, suggestions } from "../message.js";
+import { nodeName } from "../nodes.js";
+import { verdict } from "./rules.js";
+import { leaveTopicTree, topicTree } from "./topic-tree.js";
+import { Tracer } from "../tracer.js";
+import { actions, badge, clientLink, heading, link, more, note, PAGE, table } from "../views.js";
+import { t } from "../words.js";
 
 const FEED = /^\$rmqtt\/feed\/\d+\//;
 const RETAINED_BYTES = 1024;

@@ -1,11 +1,11 @@
 // What happens to a client, an address or a topic, on all nodes, as it happens.
-import { download } from "/dashboard/dom.js";
-import { clock, number } from "/dashboard/format.js";
-import { button, field, form } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
-import { Tracer } from "/dashboard/tracer.js";
-import { actions, badge, clientLink, excerpt, keyed, note, table } from "/dashboard/views.js";
-import { fromServer, t } from "/dashboard/words.js";
+import { download } from "../dom.js";
+import { clock, number } from "../format.js";
+import { button, field, form } from "../forms.js";
+import { nodeName } from "../nodes.js";
+import { Tracer } from "../tracer.js";
+import { actions, badge, clientLink, excerpt, keyed, note, table } from "../views.js";
+import { fromServer, t } from "../words.js";
 
 const SHOWN = 200;
 const tracer = new Tracer();

@@ -1,11 +1,11 @@
 // An MQTT client by Eclipse Paho. It logs in at a listener like any other, and stays connected while other pages are looked at.
-import { caller, filled, get } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { clock, number } from "/dashboard/format.js";
-import { button, field, form, qos } from "/dashboard/forms.js";
-import { knownTopics, messageFields, payloadOf, suggestions } from "/dashboard/message.js";
-import { actions, badge, clientLink, group, heading, keyed, payload, PAYLOAD_BYTES, table, warning, yesOrNo } from "/dashboard/views.js";
-import { t } from "/dashboard/words.js";
+import { caller, filled, get, prefix } from "../api.js";
+import { el } from "../dom.js";
+import { clock, number } from "../format.js";
+import { button, field, form, qos } from "../forms.js";
+import { knownTopics, messageFields, payloadOf, suggestions } from "../message.js";
+import { actions, badge, clientLink, group, heading, keyed, payload, PAYLOAD_BYTES, table, warning, yesOrNo } from "../views.js";
+import { t } from "../words.js";
 
 const KEPT = 200;
 const PATIENCE_SECONDS = 10;
@@ -55,16 +55,17 @@ async function publish(message) {
 }
 
 function connectForm(doors) {
-  const open = doors.find((row) => row.node_id === caller.node_id).listeners.filter((each) => each.address);
+  const open = doors.find((row) => row.node_id === caller.node_id).listeners.filter((each) => each.address && !each.address.startsWith("unix:"));
   const door = (location.protocol === "https:" ? ["wss"] : ["ws", "wss"]).flatMap((kind) => open.filter((each) => each.kind === kind))[0];
-  const url = door && `${door.kind}://${location.hostname}:${door.address.split(":").pop()}/mqtt`;
+  const direct = door && `${door.kind}://${location.hostname}:${door.address.split(":").pop()}/mqtt`;
+  const url = prefix ? `${location.origin.replace("http", "ws")}${prefix}/mqtt` : direct;
   const fields = [
     field("url", "Address", { value: entered.url ?? url, required: true, size: 28, pattern: "wss?://.+" }),
     field("clientid", "Client ID", { value: entered.clientid, required: true }),
     field("username", "User", { value: entered.username, autocomplete: "off" }),
     field("password", "Password", { type: "password", autocomplete: "new-password" }),
   ];
-  return [!door && warning(t("This node has no WebSocket listener that this page can connect to.")), form("Connect", fields, connect), lost && warning(lost)];
+  return [!url && warning(t("This node has no WebSocket listener that this page can connect to.")), form("Connect", fields, connect), lost && warning(lost)];
 }
 
 const connected = () => [

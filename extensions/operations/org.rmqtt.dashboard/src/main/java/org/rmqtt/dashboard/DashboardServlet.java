@@ -31,7 +31,9 @@ final class DashboardServlet extends HttpServlet {
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String path = request.getRequestURI();
         if (path.equals("/") || path.equals("/dashboard")) {
-            response.sendRedirect("/dashboard/");
+            // relative, because a proxy may have removed a path prefix
+            response.setStatus(HttpServletResponse.SC_FOUND);
+            response.setHeader("Location", "dashboard/");
             return;
         }
         response.setHeader("X-Content-Type-Options", "nosniff");

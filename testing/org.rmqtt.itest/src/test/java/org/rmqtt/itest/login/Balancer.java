@@ -17,8 +17,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.rmqtt.itest.fixture.Certificates;
 
-/** Terminates TLS, and sends each request to the next node. It replaces the {@code Host} header, and adds none of its own. */
+/** Terminates TLS, and sends each request to the next node. It replaces the {@code Host} header, and adds none of its own. It also serves the nodes below {@link #PREFIX}. */
 final class Balancer implements AutoCloseable {
+    static final String PREFIX = "/site/broker";
+
     private static final String HOP_BY_HOP = "(?i)host|connection|content-length|transfer-encoding|date";
 
     private final HttpClient http =
@@ -54,7 +56,8 @@ final class Balancer implements AutoCloseable {
 
     private void forward(HttpExchange exchange, String node) throws IOException, InterruptedException {
         byte[] body = exchange.getRequestBody().readAllBytes();
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + exchange.getRequestURI()))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(node + exchange.getRequestURI().toString().replaceFirst("^" + PREFIX, "")))
                 .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body));
         exchange.getRequestHeaders().forEach((name, values) -> {
             if (!name.matches(HOP_BY_HOP)) {

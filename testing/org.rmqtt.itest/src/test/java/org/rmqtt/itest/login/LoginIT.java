@@ -135,13 +135,19 @@ class LoginIT {
                     .click("//button[.='Sign out']")
                     .awaitText("single sign-on");
 
-            browser.open(balancer.url() + "/dashboard/#plugins")
+            browser.open(balancer.url() + Balancer.PREFIX + "/#plugins")
                     .click("//button[.='Sign in with single sign-on']")
                     .click("//a[.='Continue']")
                     .awaitText("rmqtt-sys-topic");
             assertThat(browser.text())
                     .contains("colleague (oidc)")
                     .doesNotContain("Configure", "Accounts", "Web console");
+            assertThat(browser.evaluate(
+                                    "[location.href, ...performance.getEntriesByType('resource').map(each => each.name)]")
+                            .getAsJsonArray())
+                    .map(each -> each.getAsString())
+                    .filteredOn(each -> !each.endsWith("/favicon.ico"))
+                    .allMatch(each -> each.startsWith(balancer.url() + Balancer.PREFIX + "/"));
             browser.open(balancer.url() + "/system/console/bundles").awaitText("requires the scope administer");
         }
     }

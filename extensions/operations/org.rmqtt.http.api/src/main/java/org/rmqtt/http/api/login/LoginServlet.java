@@ -30,8 +30,8 @@ public final class LoginServlet extends HttpServlet {
             """
             <!doctype html>
             <html lang="en"><meta name="viewport" content="width=device-width, initial-scale=1"><title>RMQTT</title>
-            <link rel="stylesheet" href="/dashboard/style.css">
-            <div id="rmqtt"><main><h1>Sign-in failed</h1><p class="notice bad">%s</p><a href="/dashboard/">Back to the dashboard</a></main></div>
+            <link rel="stylesheet" href="../dashboard/style.css">
+            <div id="rmqtt"><main><h1>Sign-in failed</h1><p class="notice bad">%s</p><a href="../dashboard/">Back to the dashboard</a></main></div>
             """;
 
     private final transient LoginService service;
@@ -84,18 +84,26 @@ public final class LoginServlet extends HttpServlet {
                 yield OK;
             }
             case "POST " + PATH + "/sso" ->
-                Reply.json(Json.of("url", singleSignOn.begin(request, response).toString()));
+                Reply.json(Json.of(
+                        "url",
+                        singleSignOn
+                                .begin(request, body(request).text("prefix", ""), response)
+                                .toString()));
             case "GET " + SingleSignOn.CALLBACK -> {
                 singleSignOn.finish(request, response, lifetime.get());
-                response.setHeader("Location", "/dashboard/");
+                response.setHeader("Location", "../dashboard/");
                 yield new Reply(303, "text/plain", "");
             }
             default -> throw ApiException.missing("unknown route " + Audit.printable(route));
         };
     }
 
+    private static Body body(HttpServletRequest request) throws IOException {
+        return new Body("", Objects.requireNonNullElseGet(ApiServlet.body(request, MAX_BODY_BYTES), Json::of));
+    }
+
     private Reply signIn(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Body body = new Body("", Objects.requireNonNullElseGet(ApiServlet.body(request, MAX_BODY_BYTES), Json::of));
+        Body body = body(request);
         body.only(List.of("name", "password", "new_password"));
         String address = request.getRemoteAddr();
         Account verified =

@@ -35,6 +35,11 @@ final class SingleSignOn {
     private static final Duration ATTEMPT_LIFETIME = Duration.ofMinutes(10);
     private static final Pattern ORIGIN =
             Pattern.compile("https?://([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}])(:\\d{1,5})?");
+
+    /** A path without dot segments, and without a slash at its end. */
+    private static final Pattern PREFIX = Pattern.compile("(?:/[\\w~-][\\w.~-]{0,63}){0,8}");
+
+    private static final Pattern BASE_URL = Pattern.compile(ORIGIN.pattern() + PREFIX.pattern());
     private static final String SET_COOKIE = "Set-Cookie";
 
     private final LoginService service;
@@ -48,16 +53,22 @@ final class SingleSignOn {
         this.service = service;
     }
 
-    /** The browser's {@code Origin} is the public address, whatever a balancer does to the request. The provider checks that it is registered. */
-    URI begin(HttpServletRequest request, HttpServletResponse response) {
+    /**
+     * The browser's {@code Origin} and the path prefix that it sees are the public address, whatever a balancer does to the request. The
+     * provider checks that it is registered.
+     */
+    URI begin(HttpServletRequest request, String prefix, HttpServletResponse response) {
         String origin = Objects.toString(request.getHeader("Origin"), "");
         if (!ORIGIN.matcher(origin).matches()) {
             throw ApiException.bad("the header Origin is missing or invalid; a proxy must forward it");
         }
+        if (!PREFIX.matcher(prefix).matches()) {
+            throw ApiException.bad("prefix must be empty, or a path of letters, digits and -._~ such as /broker");
+        }
         IdentityProvider provider = provider();
         String secret = Secrets.generate();
-        URI url = call(502, () -> provider.begin(attempt(origin, secret)));
-        String cookie = secret + "." + URLEncoder.encode(origin, UTF_8);
+        URI url = call(502, () -> provider.begin(attempt(origin + prefix, secret)));
+        String cookie = secret + "." + URLEncoder.encode(origin + prefix, UTF_8);
         response.addHeader(SET_COOKIE, Cookies.ATTEMPT.header(cookie, ATTEMPT_LIFETIME, origin.startsWith("https:")));
         return url;
     }
@@ -88,7 +99,7 @@ final class SingleSignOn {
                     .read(request::getHeader, isSecure)
                     .map(cookie -> URLDecoder.decode(cookie, UTF_8).split("\\.", 2))
                     .filter(parts -> parts.length == 2
-                            && ORIGIN.matcher(parts[1]).matches()
+                            && BASE_URL.matcher(parts[1]).matches()
                             && parts[1].startsWith("https:") == isSecure)
                     .map(parts -> attempt(parts[1], parts[0]));
         } catch (IllegalArgumentException malformed) {
@@ -96,8 +107,8 @@ final class SingleSignOn {
         }
     }
 
-    private static Attempt attempt(String origin, String secret) {
-        return new Attempt(URI.create(origin + CALLBACK), Tokens.hash("state " + secret), secret);
+    private static Attempt attempt(String baseUrl, String secret) {
+        return new Attempt(URI.create(baseUrl + CALLBACK), Tokens.hash("state " + secret), secret);
     }
 
     private IdentityProvider provider() {
