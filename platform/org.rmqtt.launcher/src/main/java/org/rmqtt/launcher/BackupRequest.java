@@ -195,13 +195,14 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
         return target + " (" + Progress.size(Files.size(target)) + ")";
     }
 
-    private static void report(Inventory inventory, String result, PrintStream out) {
+    private static void report(Inventory inventory, String result, PrintStream out) throws IOException {
         inventory.notes().forEach(out::println);
         out.println("Backup of node " + inventory.nodeId() + " written to " + result);
         out.println("It contains private keys, secrets and message payloads: store it securely.");
         if (inventory.isOfCluster()) {
             out.println(
                     "This node belongs to a cluster. Back up the other nodes now, because each has other messages.");
+            inventory.logPosition().ifPresent(out::println);
         }
     }
 }

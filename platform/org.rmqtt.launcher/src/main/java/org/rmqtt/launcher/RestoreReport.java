@@ -31,6 +31,7 @@ record RestoreReport(RestoreRequest request, Archive archive, NodeLayout target,
         row("plug-in jars", archive.hasJars() ? target.pluginsDir() : null, out);
         asides.forEach(directory -> row("previous files", directory, out));
         plan.notes().forEach(note -> out.println("Note: " + note));
+        archive.logPosition().ifPresent(line -> out.println("Note: " + line));
         if (!archive.isComplete()) {
             out.println("Note: This archive is from an earlier release, and has only sessions and the cluster state."
                     + " Copy the configuration, `bans`, `http-api-accounts` and `http-api-tokens` by hand: without"

@@ -156,7 +156,8 @@ record RestoreRequest(CommandLineOptions node, String file, Role role, boolean i
                     """
                     the archive is intact, and is from a node of a Raft cluster. Nothing was changed. Add one of these:
                       --new-cluster  on exactly one node, after all nodes have stopped: it restores the cluster state
-                      --join         on each other node, or if the cluster is still running""");
+                      --join         on each other node, or if the cluster is still running"""
+                            + archive.logPosition().map(line -> "\n" + line).orElse(""));
         }
         String id = node.overrides().get("node.id");
         if (id != null && !archive.nodeId().isEmpty() && !id.equals(archive.nodeId())) {

@@ -360,7 +360,9 @@ class BackupAndRestoreTest {
     void aClusterNodeNeedsARoleAndNeverGetsItsOldRaftLog() throws Exception {
         write("old/data/1/raft/log/group/current/log_1", "entries");
         Files.createDirectory(path("old/data/1/raft/log/group/sm"));
-        assertThat(run(BACKUP)).contains("Back up the other nodes");
+        write("old/data/1/raft/log/group/committed", "RMQC\0\0\0\0\0\0\1\2 sum");
+        assertThat(run(BACKUP)).contains("Back up the other nodes", "log index 258.");
+        assertRefused(ELSEWHERE, "log index 258.");
         assertRefused(ELSEWHERE, "--new-cluster  on exactly one node");
         assertRefused(ELSEWHERE + " --join --id 2", "must keep their ids");
 

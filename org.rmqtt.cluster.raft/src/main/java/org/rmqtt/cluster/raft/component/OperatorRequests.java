@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.cluster.raft.disk.CommitMark;
 import org.rmqtt.cluster.raft.disk.Disk;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.server.GroupFolder;
@@ -100,8 +101,11 @@ final class OperatorRequests {
 
     private void stepDownload(Download wanted) {
         try {
-            if (!wanted.done.isDone()) {
-                backup(wanted.target).ifPresent(wanted.done::complete);
+            Optional<String> result = wanted.done.isDone() ? Optional.empty() : backup(wanted.target);
+            if (result.isPresent()) {
+                // as in the storage of a stopped node, so that the archives of a cluster can be compared
+                CommitMark.raise(Files.createDirectories(Path.of(wanted.target + ".mark")), backupIndex);
+                wanted.done.complete(result.get());
             }
         } catch (IOException | RuntimeException e) {
             wanted.done.completeExceptionally(e);

@@ -228,6 +228,11 @@ public final class Archive implements Closeable {
         return entries.keySet().stream().anyMatch(DataFiles::isClusterState);
     }
 
+    /** Says how recent the cluster state is, if the archive has that information. */
+    public Optional<String> logPosition() throws IOException {
+        return LogPosition.describe(entries.keySet(), name -> read(name).orElseThrow());
+    }
+
     public boolean hasConfiguration() {
         return has(Manifest.MAIN_FILE);
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -245,6 +246,11 @@ public final class Inventory {
 
     public String nodeId() {
         return nodeId;
+    }
+
+    /** Says how recent the cluster state is, if there is one. */
+    public Optional<String> logPosition() throws IOException {
+        return LogPosition.describe(entries.keySet(), name -> Files.readAllBytes(Objects.requireNonNull(entries.get(name))));
     }
 
     public boolean isOfCluster() {

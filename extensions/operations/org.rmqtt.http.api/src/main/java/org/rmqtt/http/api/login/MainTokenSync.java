@@ -87,6 +87,11 @@ final class MainTokenSync {
 
     /** Called periodically. It uses the answers to the previous call, and so does not wait for an unreachable node. */
     void reconcile(Snapshot inLog) {
+        String committed = inLog.values().get(Tokens.MAIN);
+        if (committed != null && tokens.isLocked()) {
+            // after the loss of the token file, the cluster configuration takes the refused token for an edit by hand
+            tokens.learnCommittedMain(new CommittedMain(inLog.version(), committed));
+        }
         String own = tokens.main();
         if (lacksReplacement(inLog)) {
             commit(own, this::lacksReplacement);

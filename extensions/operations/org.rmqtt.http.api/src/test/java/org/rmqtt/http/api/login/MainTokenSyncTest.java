@@ -110,6 +110,15 @@ class MainTokenSyncTest {
     }
 
     @Test
+    void aNodeThatRefusesItsConfiguredTokenTakesTheCommittedOne() {
+        cluster.append(TokenScope.NAME, TokenScope.replaceMain(first.tokens, "api"));
+
+        cluster.heal();
+
+        assertThat(cluster.nodes).allMatch(node -> node.tokens.main().equals(Tokens.hash("api")));
+    }
+
+    @Test
     void aTokenForOneMemberStaysThere() {
         cluster.heal();
         first.tokens.replaceMain("api");
