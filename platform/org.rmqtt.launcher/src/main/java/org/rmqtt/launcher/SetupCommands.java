@@ -117,7 +117,17 @@ final class SetupCommands {
                 .type(String.class)
                 .paramLabel("LIST")
                 .description(
-                        "Generates a secret for each name in this file, which has one per line. Prints NAME:SECRET for each.")
+                        "Generates a secret for each name in this file, which has one per line or is CSV with the names in its first column. Prints NAME:SECRET for each.")
+                .build());
+        spec.addOption(OptionSpec.builder("--header")
+                .type(boolean.class)
+                .arity("0")
+                .description("Skips the first row of LIST.")
+                .build());
+        spec.addOption(OptionSpec.builder("--no-header")
+                .type(boolean.class)
+                .arity("0")
+                .description("Reads the first row of LIST as a user, even if it looks like a header.")
                 .build());
         spec.addOption(OptionSpec.builder("--replace")
                 .type(boolean.class)
@@ -141,6 +151,10 @@ final class SetupCommands {
                 !(generates && result.hasMatchedOption("--delete")),
                 "--generate cannot be combined with --delete",
                 result);
+        boolean hasHeader = result.hasMatchedOption("--header");
+        boolean hasNoHeader = result.hasMatchedOption("--no-header");
+        require(hasList || !(hasHeader || hasNoHeader), "--header and --no-header require --names", result);
+        require(!(hasHeader && hasNoHeader), "--header cannot be combined with --no-header", result);
         return SetupRequest.of("passwd", result);
     }
 

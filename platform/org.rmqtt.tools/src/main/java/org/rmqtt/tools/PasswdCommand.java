@@ -22,7 +22,9 @@ final class PasswdCommand {
             arguments.value("--names").orElseGet(() -> arguments.parameters().get(1))
         };
         if (arguments.has("--generate")) {
-            words = new String[] {words[0], words[1], words[2], Boolean.toString(arguments.has("--replace"))};
+            words = new String[] {
+                words[0], words[1], words[2], Boolean.toString(arguments.has("--replace")), header(arguments)
+            };
         }
         int exitCode = PasswdTool.run(words, out, err);
         if (exitCode == 0 && isNew && !Files.exists(file.resolveSibling("rmqtt.toml"))) {
@@ -30,6 +32,13 @@ final class PasswdCommand {
                     + " The broker reads it only if password_file in rmqtt-auth-file.toml names it");
         }
         return exitCode;
+    }
+
+    private static String header(Arguments arguments) {
+        if (arguments.has("--header")) {
+            return "PRESENT";
+        }
+        return arguments.has("--no-header") ? "ABSENT" : "UNKNOWN";
     }
 
     private static String action(Arguments arguments) {

@@ -103,6 +103,9 @@ class CommandCoverageIT {
         assertThat(directory.resolve("site/127.0.0.1/passwd")).content().doesNotContain("ada:");
         Files.writeString(directory.resolve("names.txt"), "pump\nvalve\n");
         run("passwd", "site/127.0.0.1/passwd --generate --replace --names names.txt", 0, "valve:");
+        Files.writeString(directory.resolve("names.csv"), "Pumpe;Ort\nmeter;Nord\n");
+        run("passwd", "site/127.0.0.1/passwd --generate --header --names names.csv", 0, "for 1 users");
+        run("passwd", "site/127.0.0.1/passwd --generate --no-header --names names.csv", 1, "names.csv:2: user meter");
         run("passwd", "site/127.0.0.1/passwd --generate pump", 1, "user pump exists");
         run("passwd", "site/127.0.0.1/passwd --names names.txt", 2, "require --generate");
     }

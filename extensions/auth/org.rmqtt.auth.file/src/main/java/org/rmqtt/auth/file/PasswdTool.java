@@ -22,7 +22,8 @@ public final class PasswdTool {
      * Changes a password file. The password comes from the terminal or the standard input, since a command line is no secret.
      *
      * @param arguments {@code set} or {@code delete}, the file and the user; from {@code rmqttd init} also the password.
-     *     Or {@code generate} or {@code generate-list}, the file, the user or the list of names, and whether to replace passwords
+     *     Or {@code generate} or {@code generate-list}, the file, the user or the list of names, whether to replace passwords,
+     *     and for a list the name of a {@link NameList.Header}
      * @return the exit code
      */
     public static int run(String[] arguments, PrintStream out, PrintStream err) {
@@ -39,7 +40,8 @@ public final class PasswdTool {
                     generator.forUser(user);
                     messages.println("Generated a secret for " + user + ". It is not shown again");
                 } else {
-                    messages.println("Generated secrets for " + generator.forList(Path.of(user))
+                    messages.println("Generated secrets for "
+                            + generator.forList(Path.of(user), NameList.Header.valueOf(arguments[4]))
                             + " users. They are not shown again");
                 }
             } else if (arguments[0].equals("set")) {

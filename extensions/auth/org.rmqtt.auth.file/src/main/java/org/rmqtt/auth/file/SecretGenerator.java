@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -28,11 +27,11 @@ record SecretGenerator(PasswordFile file, boolean replaces, PrintStream out) {
         new WithdrawnPasswords(file).replace(Map.of(name, generated.hash()));
     }
 
-    /** Reads one name per line, prints one {@code name:secret} per line, and returns their number. */
-    int forList(Path list) throws IOException {
+    /** Reads a {@link NameList}, prints one {@code name:secret} per line, and returns their number. */
+    int forList(Path list, NameList.Header header) throws IOException {
         Map<String, String> hashes = new LinkedHashMap<>();
         StringBuilder lines = new StringBuilder();
-        for (String name : names(list)) {
+        for (String name : names(list, header)) {
             GeneratedSecret generated = new GeneratedSecret();
             hashes.put(name, generated.hash());
             lines.append(name).append(':').append(generated.secret()).append('\n');
@@ -42,15 +41,11 @@ record SecretGenerator(PasswordFile file, boolean replaces, PrintStream out) {
         return hashes.size();
     }
 
-    private Set<String> names(Path list) throws IOException {
+    private Set<String> names(Path list, NameList.Header header) throws IOException {
         Set<String> existing = protectedUsers();
         Set<String> names = new LinkedHashSet<>();
-        Iterator<String> lines = read(list).lines().iterator();
-        for (int number = 1; lines.hasNext(); number++) {
-            String name = lines.next().strip();
-            if (name.isEmpty() || name.startsWith("#")) {
-                continue;
-            }
+        for (NameList.Name row : new NameList(list.toString(), read(list)).read(header)) {
+            String name = row.text();
             try {
                 check(name, existing);
                 if (!names.add(name)) {
@@ -60,7 +55,7 @@ record SecretGenerator(PasswordFile file, boolean replaces, PrintStream out) {
                     throw new IllegalArgumentException("a list may have at most " + MAX_NAMES + " names");
                 }
             } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(list + ":" + number + ": " + e.getMessage(), e);
+                throw new IllegalArgumentException(list + ":" + row.line() + ": " + e.getMessage(), e);
             }
         }
         if (names.isEmpty()) {

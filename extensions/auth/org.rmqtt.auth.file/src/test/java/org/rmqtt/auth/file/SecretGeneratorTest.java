@@ -36,7 +36,8 @@ class SecretGeneratorTest {
     }
 
     private void generate(String names, Charset charset, boolean replaces) throws IOException {
-        new SecretGenerator(file, replaces, out).forList(Files.writeString(list, names, charset));
+        new SecretGenerator(file, replaces, out)
+                .forList(Files.writeString(list, names, charset), NameList.Header.UNKNOWN);
     }
 
     private Map<String, String> verifiedSecrets() throws IOException {
