@@ -39,7 +39,11 @@ import org.slf4j.LoggerFactory;
  * That user's password is generated at the first start, shown once and stored as a hash, unless one is configured. No default
  * credential works.
  */
-@Component(name = "org.rmqtt.console", property = "webconsole.security.provider.id=org.rmqtt.console")
+@Component(
+        name = "org.rmqtt.console",
+        property = "webconsole.security.provider.id=org.rmqtt.console",
+        // the console stays closed while ambiguous paths are not rejected
+        reference = @Reference(name = "paths", service = PathFilter.class))
 @Designate(ocd = ConsoleSecurity.Config.class)
 public final class ConsoleSecurity implements SecurityProvider {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleSecurity.class);

@@ -58,6 +58,8 @@ final class FrameworkProperties {
     private static void http(Map<String, String> properties) {
         properties.put("org.apache.felix.http.host", "127.0.0.1");
         properties.put("org.apache.felix.http.enable", "false");
+        // for escaped slashes in client ids; the console's PathFilter rejects what else this mode accepts
+        properties.put("org.eclipse.jetty.UriComplianceMode", "LEGACY");
         properties.put("felix.webconsole.security.providers", "org.rmqtt.console");
     }
 }

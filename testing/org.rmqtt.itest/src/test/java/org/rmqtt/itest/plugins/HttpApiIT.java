@@ -158,6 +158,9 @@ class HttpApiIT {
         two.awaitDisconnected();
         assertThat(api.call("DELETE", "/clients/find-two", null).status()).isEqualTo(404);
         broker.awaitLine(line -> line.contains("audit DELETE /api/v1/clients/find-two from 127.0.0.1: 200"));
+        assertThat(rows(api.get("/clients/offlines?_like_clientid=other"))).isEmpty();
+        assertThat(api.call("DELETE", "/clients/offlines?clientid=other", null).text())
+                .isEqualTo("{\"count\":0}");
         assertThat(rows(api.get("/clients/offlines"))).hasSize(1);
         assertThat(api.call("DELETE", "/clients/offlines", null)
                         .object()
@@ -242,8 +245,27 @@ class HttpApiIT {
         assertThat(rows(api.get("/routes?topic=lead%2Fx"))).isEmpty();
         Client.clean("deep/er", broker.port());
         assertThat(api.get("/clients/deep/er/online").text()).isEqualTo("true");
+        assertThat(api.get("/clients/" + id + "/online").text()).isEqualTo("true");
+        assertThat(rows(api.get("/routes/%2Flead%2Fx"))).hasSize(1);
+        assertThat(rows(api.get("/subscriptions/" + id))
+                        .get(0)
+                        .getAsJsonObject("opts")
+                        .get("qos")
+                        .getAsInt())
+                .isEqualTo(1);
         assertThat(api.call("DELETE", "/clients?clientid=" + id, null).text()).isEqualTo("/site/a%/1");
         client.awaitDisconnected();
+    }
+
+    @Test
+    void rmqttsFormsAreAcceptedAndReturned() throws Exception {
+        String message = "{\"topic\":\"a\",\"payload\":\"\",\"properties\":{\"user_properties\":{\"k\":\"v\"}}}";
+        assertThat(api.post("/mqtt/publish", message).text()).isEqualTo("ok");
+        assertThat(api.get("/features/1").object().keySet()).contains("node_id", "node_name", "features", "retain");
+        assertThat(api.get("/metrics/1").object().getAsJsonObject("metrics").keySet())
+                .contains("messages.dropped");
+        assertThat(api.get("/stats/history/1").object().keySet()).contains("node");
+        assertThat(api.get("/stats/history/sum").object().keySet()).contains("from");
     }
 
     @Test
@@ -252,6 +274,7 @@ class HttpApiIT {
         JsonObject will = api.get("/clients/mortal").object().getAsJsonObject("last_will");
         assertThat(will.get("topic").getAsString()).isEqualTo("will/x");
         assertThat(will.get("payload").getAsString()).isEqualTo("Z29uZQ==");
+        assertThat(will.get("message")).isEqualTo(will.get("payload"));
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
@@ -47,14 +48,14 @@ public final class ClientEndpoints {
                 "/clients/offlines",
                 "get_offline_clients",
                 "Lists offline sessions",
-                List.of("_limit"),
-                request -> rows("offlines", limit(request), request.limit())));
+                ClientQuery.PARAMETERS,
+                request -> rows("clients", offline(request), request.limit())));
         all.add(new Endpoint(
                 "DELETE",
                 "/clients/offlines",
                 "purge_offline_clients",
                 "Deletes offline sessions",
-                List.of("_limit"),
+                ClientQuery.PARAMETERS,
                 this::purge));
         all.add(new Endpoint(
                 "GET",
@@ -119,9 +120,9 @@ public final class ClientEndpoints {
 
     // ---- clients
 
-    private static JsonObject limit(Request request) {
-        JsonObject with = new JsonObject();
-        with.addProperty("_limit", request.limit());
+    private static JsonObject offline(Request request) {
+        JsonObject with = ClientQuery.check(request);
+        with.addProperty("connected", false);
         return with;
     }
 
@@ -149,25 +150,31 @@ public final class ClientEndpoints {
 
     /** How many have ended on all nodes; and where, and why, not all have. */
     private CompletionStage<Reply> purge(Request request) {
-        return queries.askAll("offlines.purge", limit(request)).thenApply(answers -> {
-            long count = 0;
-            JsonArray troubles = new JsonArray();
-            for (Map.Entry<Long, Object> answer : answers.entrySet()) {
-                JsonObject own = answer.getValue() instanceof JsonObject json ? json : null;
-                count += own == null ? 0 : own.get("count").getAsLong();
-                if (own == null || own.has("error")) {
-                    troubles.add(NodeAnswers.trouble(
-                            answer.getKey(),
-                            own == null ? answer.getValue() : own.get("error").getAsString()));
-                }
-            }
-            JsonObject json = new JsonObject();
-            json.addProperty("count", count);
-            if (!troubles.isEmpty()) {
-                json.add("errors", troubles);
-            }
-            return Reply.json(json);
-        });
+        JsonObject with = offline(request);
+        // an earlier release would ignore the filters of the request that it knows, and delete everything
+        boolean hasFilters = !Set.of("_limit", "connected").containsAll(with.keySet());
+        return queries.askAll(hasFilters ? "offlines.purge.matching" : "offlines.purge", with)
+                .thenApply(answers -> {
+                    long count = 0;
+                    JsonArray troubles = new JsonArray();
+                    for (Map.Entry<Long, Object> answer : answers.entrySet()) {
+                        JsonObject own = answer.getValue() instanceof JsonObject json ? json : null;
+                        count += own == null ? 0 : own.get("count").getAsLong();
+                        if (own == null || own.has("error")) {
+                            troubles.add(NodeAnswers.trouble(
+                                    answer.getKey(),
+                                    own == null
+                                            ? answer.getValue()
+                                            : own.get("error").getAsString()));
+                        }
+                    }
+                    JsonObject json = new JsonObject();
+                    json.addProperty("count", count);
+                    if (!troubles.isEmpty()) {
+                        json.add("errors", troubles);
+                    }
+                    return Reply.json(json);
+                });
     }
 
     /** The session of a client on the node that owns it, or null. */
@@ -253,11 +260,29 @@ public final class ClientEndpoints {
             row.addProperty("topic", route.filter());
             row.addProperty("qos", route.options().qos().value());
             row.addProperty("share", group(route));
+            row.add("opts", options(route));
             row.addProperty("text", route.text());
             row.addProperty("online", route.online());
             rows.add(row);
         }
         return Reply.json(rows);
+    }
+
+    private static JsonObject options(RouteView route) {
+        SubscriptionOptions options = route.options();
+        JsonObject json = new JsonObject();
+        json.addProperty("qos", options.qos().value());
+        json.addProperty("no_local", options.noLocal());
+        json.addProperty("retain_as_published", options.retainAsPublished());
+        json.addProperty("retain_handling", options.retainHandling());
+        if (options.subscriptionId() != 0) {
+            json.addProperty("id", options.subscriptionId());
+        }
+        String group = group(route);
+        if (group != null) {
+            json.addProperty("group", group);
+        }
+        return json;
     }
 
     /** Each filter once for each node. */

@@ -63,7 +63,7 @@ public final class Endpoints {
                 "/features/{id}",
                 "get_features_of_node",
                 "Lists the features of a node",
-                request -> json(one(request, "features")));
+                request -> json(one(request, "features").thenApply(features -> featuresOf(request.node(), features))));
         get("/health/check", "check_health", "Checks the health of all nodes", request -> health());
         get(
                 "/health/check/{id}",
@@ -164,6 +164,14 @@ public final class Endpoints {
     }
 
     // ---- features and health
+
+    /** RMQTT's fields, and each feature at the top level too, where earlier releases have it. */
+    private JsonElement featuresOf(long node, JsonElement features) {
+        JsonObject json = nodeObject(node, features);
+        json.add("features", features);
+        features.getAsJsonObject().asMap().forEach(json::add);
+        return json;
+    }
 
     private CompletionStage<Reply> features() {
         return queries.askAll("features").thenApply(answers -> {

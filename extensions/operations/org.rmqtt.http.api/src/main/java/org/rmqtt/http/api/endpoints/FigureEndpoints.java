@@ -189,6 +189,7 @@ final class FigureEndpoints {
             long now = System.currentTimeMillis();
             JsonArray data = HistorySum.rows(all.values(), window, limit, now);
             JsonObject json = new JsonObject();
+            json.addProperty("from", past.get("since").getAsLong());
             json.addProperty("to", now);
             json.addProperty("node_count", all.size());
             json.addProperty("count", data.size());

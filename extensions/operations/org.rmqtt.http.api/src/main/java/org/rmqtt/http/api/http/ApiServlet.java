@@ -169,6 +169,10 @@ public final class ApiServlet extends HttpServlet {
 
     private static List<String> segments(HttpServletRequest request) {
         String path = request.getRequestURI().substring(ROOT.length());
+        if (path.contains("//")) {
+            // without the empty segment it would name another client
+            throw ApiException.bad("the path has an empty segment; write the slashes of a client ID or topic as %2F");
+        }
         return Endpoint.segments(path).stream().map(ApiServlet::decoded).toList();
     }
 

@@ -3,6 +3,7 @@ package org.rmqtt.http.api.http;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -145,8 +146,15 @@ public record Body(String prefix, JsonObject json) {
         if (value == null) {
             return List.of();
         }
+        if (value instanceof JsonObject object) {
+            return object.entrySet().stream()
+                    .map(entry ->
+                            new String[] {text(field, new JsonPrimitive(entry.getKey())), text(field, entry.getValue())
+                            })
+                    .toList();
+        }
         if (!value.isJsonArray()) {
-            throw bad(field, "a list of [name, value]");
+            throw bad(field, "a list of [name, value], or an object");
         }
         return value.getAsJsonArray().asList().stream()
                 .map(pair -> pair(field, pair))

@@ -129,7 +129,10 @@ public final class ClientQuery {
         json.addProperty("topic", will.topic());
         json.addProperty("qos", will.qos().value());
         json.addProperty("retain", will.retain());
-        json.addProperty("payload", Base64.getEncoder().encodeToString(will.payload()));
+        String payload = Base64.getEncoder().encodeToString(will.payload());
+        json.addProperty("payload", payload);
+        // RMQTT's name for it
+        json.addProperty("message", payload);
         json.addProperty("delay_interval", will.delaySeconds());
         return json;
     }

@@ -99,11 +99,11 @@ public final class NodeActions {
                 case "stats" -> done(Json.figures(figures.stats()));
                 case "stats.sys" -> done(tasks.show());
                 case "prometheus" -> done(all());
-                case "metrics" -> done(Json.figures(figures.metrics()));
-                case "history" -> done(history.read(with));
+                case "metrics" -> done(metrics());
+                case "history" -> done(history(with));
                 case "clients" -> clients(with, ClientQuery.of(with));
                 case "offlines" -> clients(with, view -> !view.connected());
-                case "offlines.purge" -> purge(with);
+                case "offlines.purge", "offlines.purge.matching" -> purge(with);
                 case "client" -> client(with);
                 case "subscribe" -> subscribe(with);
                 case "unsubscribe" -> unsubscribe(with);
@@ -232,6 +232,25 @@ public final class NodeActions {
 
     // ---- clients of this node
 
+    private JsonObject history(JsonObject with) {
+        JsonObject json = history.read(with).getAsJsonObject();
+        json.addProperty("node", runtime.nodeId());
+        return json;
+    }
+
+    /** RMQTT has only the sum of the drops. */
+    private JsonObject metrics() {
+        Map<String, Long> metrics = figures.metrics();
+        JsonObject json = Json.figures(metrics);
+        json.addProperty(
+                "messages.dropped",
+                metrics.entrySet().stream()
+                        .filter(each -> each.getKey().startsWith("messages.dropped."))
+                        .mapToLong(Map.Entry::getValue)
+                        .sum());
+        return json;
+    }
+
     private CompletionStage<JsonElement> clients(JsonObject with, Predicate<ClientView> wanted) {
         CompletionStage<List<ClientView>> found = with.has("clientid")
                 ? runtime.client(with.get("clientid").getAsString())
@@ -263,8 +282,10 @@ public final class NodeActions {
     }
 
     private CompletionStage<JsonElement> purge(JsonObject with) {
+        Predicate<ClientView> matches = ClientQuery.of(with);
         return runtime.clients(
                         view -> !view.connected()
+                                && matches.test(view)
                                 && !view.client().clientId().startsWith(Request.INNER_CLIENTS)
                                 && !LinkIds.isLink(view.client().clientId()),
                         with.get("_limit").getAsInt())
