@@ -67,17 +67,45 @@ public sealed interface BrokerEvent {
     /** A client has sent a CONNECT; nothing of it has been decided. */
     record ConnectReceived(ClientInfo client, Handshake handshake, long timeMillis) implements OfClient {}
 
-    /** A client got a CONNACK with Success. */
-    record ClientConnected(ClientInfo client, Handshake handshake, boolean sessionPresent, long timeMillis)
-            implements OfClient {}
+    /**
+     * A client got a CONNACK with Success. A node reports the end of a connection before the next one of that client id. A connection
+     * that outlives the failover of its node is reported again, with a higher number and without user properties.
+     *
+     * @param connectionNumber higher than those of the client's earlier connections, on any node; 0 if it is unknown
+     */
+    record ClientConnected(
+            ClientInfo client, Handshake handshake, boolean sessionPresent, long timeMillis, long connectionNumber)
+            implements OfClient {
+        /** Without a connection number. */
+        public ClientConnected(ClientInfo client, Handshake handshake, boolean sessionPresent, long timeMillis) {
+            this(client, handshake, sessionPresent, timeMillis, 0);
+        }
+    }
 
     /** A client was refused, with the reason of the CONNACK and a text. */
     record ConnectRefused(ClientInfo client, Handshake handshake, ReasonCode reason, String detail, long timeMillis)
             implements OfClient {}
 
-    /** A connection has ended; the reason is that of the DISCONNECT of either side, or what came closest. */
-    record ClientDisconnected(ClientInfo client, ReasonCode reason, String detail, long timeMillis)
-            implements OfClient {}
+    /**
+     * A connection has ended; the reason is that of the DISCONNECT of either side, or what came closest.
+     *
+     * @param connectionNumber that of its {@link ClientConnected}
+     * @param failedNode 0, or the node that had the connection and has been declared down. Then the client of a clean session has only
+     *     its client id
+     */
+    record ClientDisconnected(
+            ClientInfo client,
+            ReasonCode reason,
+            String detail,
+            long timeMillis,
+            long connectionNumber,
+            long failedNode)
+            implements OfClient {
+        /** Of this node, without a connection number. */
+        public ClientDisconnected(ClientInfo client, ReasonCode reason, String detail, long timeMillis) {
+            this(client, reason, detail, timeMillis, 0, 0);
+        }
+    }
 
     /** A session began. */
     record SessionCreated(ClientInfo client, long timeMillis) implements OfClient {}

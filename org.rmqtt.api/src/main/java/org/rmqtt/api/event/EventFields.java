@@ -58,11 +58,16 @@ public final class EventFields {
             return client(nodeId, e.client())
                     .handshake(e.client(), e.handshake())
                     .put("connected_at", e.timeMillis())
-                    .put("session_present", e.sessionPresent());
+                    .put("session_present", e.sessionPresent())
+                    .putUnlessZero("connection_number", e.connectionNumber());
         } else if (event instanceof BrokerEvent.ClientDisconnected e) {
-            return client(nodeId, e.client())
+            boolean hasAddress =
+                    e.failedNode() == 0 || e.client().connection().remote().getPort() != 0;
+            return client(nodeId, e.clientId(), hasAddress ? e.client() : null)
                     .put("disconnected_at", e.timeMillis())
-                    .put("reason", e.detail() == null ? e.reason().text() : e.detail());
+                    .put("reason", e.detail() == null ? e.reason().text() : e.detail())
+                    .putUnlessZero("connection_number", e.connectionNumber())
+                    .putUnlessZero("failed_node", e.failedNode());
         } else if (event instanceof BrokerEvent.SessionCreated e) {
             return client(nodeId, e.client()).put("created_at", e.timeMillis());
         } else if (event instanceof BrokerEvent.SessionTerminated e) {
@@ -123,6 +128,10 @@ public final class EventFields {
     private EventFields put(String name, Object value) {
         fields.put(name, value);
         return this;
+    }
+
+    private EventFields putUnlessZero(String name, long value) {
+        return value == 0 ? this : put(name, value);
     }
 
     private EventFields client(long nodeId, ClientInfo client) {

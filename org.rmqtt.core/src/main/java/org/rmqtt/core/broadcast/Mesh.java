@@ -79,7 +79,10 @@ final class Mesh implements PeerListener, BroadcastGroups {
         network.listen(this);
         network.answerLater(Broadcast.PLUGIN, question -> CompletableFuture.completedFuture(question)
                 .thenComposeAsync(this::answer, host.thread())
-                .thenApply(ResponseProto::toByteArray));
+                .thenApply(response -> response.toBuilder()
+                        .setConnectionNumber(host.connectionNumbers().now())
+                        .build()
+                        .toByteArray()));
         ticks = host.thread().scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -217,6 +220,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("the target node is not a peer of this node"));
         }
+        host.connectionNumbers().synchronize(request.getConnectionNumber());
         if (!peer.isQuick() && request.getKind() != RequestProto.Kind.PING) {
             peer.announcer.tell();
         }

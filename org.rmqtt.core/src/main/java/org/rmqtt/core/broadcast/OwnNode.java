@@ -14,6 +14,7 @@ import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.limits.memory.StateBudget;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.session.ConnectionNumbers;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.state.ClientRecord;
@@ -39,6 +40,10 @@ record OwnNode(
 
     Environment env() {
         return services.env();
+    }
+
+    ConnectionNumbers connectionNumbers() {
+        return services.presence().numbers();
     }
 
     StateBudget stateBudget() {
@@ -81,7 +86,8 @@ record OwnNode(
                 client.maxQueue(),
                 0,
                 client.ownership(),
-                client.lastConnect());
+                client.lastConnect(),
+                0);
     }
 
     /** The filters of such a client. */

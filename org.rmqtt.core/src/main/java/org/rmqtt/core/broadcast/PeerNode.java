@@ -150,7 +150,12 @@ final class PeerNode {
         return response.handleAsync(
                 (bytes, failure) -> {
                     try {
-                        return bytes == null || isClosed ? null : ResponseProto.parseFrom(bytes);
+                        if (bytes == null || isClosed) {
+                            return null;
+                        }
+                        ResponseProto parsed = ResponseProto.parseFrom(bytes);
+                        host.connectionNumbers().synchronize(parsed.getConnectionNumber());
+                        return parsed;
                     } catch (InvalidProtocolBufferException e) {
                         LOG.error("Cannot parse a response from node {}: {}", id, e.getMessage());
                         return null;

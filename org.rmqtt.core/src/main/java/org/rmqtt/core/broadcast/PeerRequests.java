@@ -40,7 +40,14 @@ final class PeerRequests {
     CompletableFuture<byte[]> send(RequestProto request) {
         long sentNanos = mesh.host.env().nanoTime();
         return mesh.network
-                .ask(node, Broadcast.PLUGIN, request.toByteArray())
+                .ask(
+                        node,
+                        Broadcast.PLUGIN,
+                        request.toBuilder()
+                                .setConnectionNumber(
+                                        mesh.host.connectionNumbers().now())
+                                .build()
+                                .toByteArray())
                 .toCompletableFuture()
                 .thenApply(response -> {
                     progress.onProgress(sentNanos);

@@ -287,7 +287,8 @@ final class SessionTaker implements SessionFetcher {
                                 described.maxQueue(),
                                 host.env().currentTimeMillis(),
                                 described.ownership(),
-                                described.lastConnect()));
+                                described.lastConnect(),
+                                0));
                     })
                     .thenAcceptAsync(
                             reply -> {

@@ -63,7 +63,9 @@ import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.ClusterSide;
+import org.rmqtt.core.session.ConnectionNumbers;
 import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.Presence;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.SessionServices;
@@ -140,7 +142,9 @@ public final class Broker implements AutoCloseable {
                 new LogSwitch(env, this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
         ClusterSide side = new ClusterSide(env);
         OpenWills wills = new OpenWills(memory);
-        services = new SessionServices(env, log, registry, hooks, events, retained, delayed, side, wills, throttled);
+        Presence presence = new Presence(env, nodeId, events, registry);
+        services = new SessionServices(
+                env, log, registry, hooks, events, retained, delayed, side, wills, throttled, presence);
         ObligationRunner obligations = new ObligationRunner(env, nodeId, wills);
         obligations.start(log, this::willsOf);
         obligations.exemptFromExpiry(
@@ -170,8 +174,8 @@ public final class Broker implements AutoCloseable {
                 this::disconnectClients,
                 limits::reopen,
                 new PublisherHold(env, this::holdClients));
-        node = new LocalNode(
-                new NodeParts(env, nodeId, loops, log, routing, registry, parts.shells(), obligations, counters));
+        node = new LocalNode(new NodeParts(
+                env, nodeId, loops, log, routing, registry, parts.shells(), obligations, counters, presence));
         cluster = new Cluster(node, parts);
         broadcast = new BroadcastNode(parts, services, node.standalone(), cluster, this::gate);
         keptClients = new PersistentClients(env, node.standalone());
@@ -377,8 +381,14 @@ public final class Broker implements AutoCloseable {
         return hooks;
     }
 
-    Events events() {
+    /** The listeners of events. */
+    public Events events() {
         return events;
+    }
+
+    /** The source of the numbers in presence events. */
+    public ConnectionNumbers connectionNumbers() {
+        return services.presence().numbers();
     }
 
     /** The standalone state of the node. */
@@ -451,11 +461,27 @@ public final class Broker implements AutoCloseable {
         closed = true;
         hooks.whenAccessChanges(() -> {});
         closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
+        events.drain();
         connections.forEach(LoopConnections::stop);
         broadcast.close();
         cluster.close();
         node.close();
         events.close();
+    }
+
+    /**
+     * The first step of a shutdown, while all plug-ins still run: disconnects the clients, and lets listeners report that. Bridges and
+     * other internal sessions stay connected.
+     */
+    public void beginShutdown() {
+        cluster.finish();
+        limits.shutDown();
+        CompletableFuture<Void> ended = Futures.forAll(connections, LoopDisconnector::closeExternal)
+                // a session that ends with its connection does so when the log has applied that
+                .thenCompose(told -> node.standalone().flush())
+                .thenCompose(applied -> Futures.flush(loops));
+        env.await(ended, TimeUnit.SECONDS.toMillis(CLOSE_SECONDS));
+        events.drain();
     }
 
     /** Disconnects everybody and waits until they are told; at a shutdown nobody else is let in. */

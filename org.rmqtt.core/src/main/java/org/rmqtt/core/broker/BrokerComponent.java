@@ -217,6 +217,8 @@ public final class BrokerComponent {
                     .finalizer()
                     .start(new LevelFile(
                             Path.of(dataDir), levelWriter, broker.env().currentTimeMillis()));
+            ConnectionNumberFile numbers = new ConnectionNumberFile(Path.of(dataDir), levelWriter);
+            broker.connectionNumbers().restore(numbers.read(), numbers::write);
         }
         watchdog = new LoopWatchdog(broker.hooks().monitor(), loops.turnEnds(), ProcessLoad::cpuNanos).start();
         NodeRuntime runtime = new NodeRuntime(broker);

@@ -31,6 +31,7 @@ import org.rmqtt.core.cluster.replication.ReplicaPolicy;
         immediate = true,
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class ClusterComponent {
+    private final Broker broker;
     private final Cluster cluster;
     private final LogBinding logs;
     private final BundleContext context;
@@ -41,9 +42,9 @@ public final class ClusterComponent {
     /** The services are bound afterwards. */
     @Activate
     public ClusterComponent(@Reference BrokerHolder holder, BundleContext context) {
-        this.cluster = holder.broker().cluster();
-        this.logs =
-                new LogBinding(holder.broker().env(), cluster, holder.broker().feeds(), () -> isEnabled);
+        this.broker = holder.broker();
+        this.cluster = broker.cluster();
+        this.logs = new LogBinding(broker.env(), cluster, broker.feeds(), () -> isEnabled);
         this.context = context;
         context.addBundleListener(ending);
     }
@@ -51,7 +52,7 @@ public final class ClusterComponent {
     /** The framework says that it stops before any bundle does, and so before listeners close their connections. */
     private void onBundle(BundleEvent event) {
         if (event.getBundle().getBundleId() == 0 && event.getType() == BundleEvent.STOPPING) {
-            cluster.finish();
+            broker.beginShutdown();
         }
     }
 

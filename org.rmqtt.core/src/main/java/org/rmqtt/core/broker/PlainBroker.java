@@ -87,6 +87,11 @@ public final class PlainBroker implements AutoCloseable {
         return new NodeRuntime(broker);
     }
 
+    /** Disconnects the clients and lets listeners report that; before plug-ins are stopped. */
+    public void beginShutdown() {
+        broker.beginShutdown();
+    }
+
     @Override
     public void close() {
         if (journal != null) {

@@ -593,7 +593,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         contexts.connections(context.loop()).remove(this);
         subscribes.onClosed();
         closeLink();
-        context.clientEvents().disconnected(client, reason, detail);
+        context.clientEvents().disconnected(session, reason, detail);
         LOG.atDebug().addKeyValue(CLIENT_ID, name()).log("Client {} at {} disconnected: {}", name(), remote(), detail);
     }
 

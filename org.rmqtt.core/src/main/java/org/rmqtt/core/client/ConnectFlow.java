@@ -581,7 +581,8 @@ final class ConnectFlow {
                 services.cluster().inboxes().silentNodes(),
                 Claimants.of(info, inherited == null || inherited.allowsAll()),
                 fence,
-                site == null ? lastConnect() : site.stored(lastConnect()));
+                site == null ? lastConnect() : site.stored(lastConnect()),
+                services.presence().numbers().now());
     }
 
     /** Null unless it is a link's connection. */
@@ -671,7 +672,7 @@ final class ConnectFlow {
         if (!connection.info().isInner()) {
             contexts.admitted(connection.loop());
         }
-        client.context().clientEvents().connected(info, connect, claim.sessionPresent());
+        client.context().clientEvents().connected(claimed, connect, claim.sessionPresent(), claim.connectionNumber());
         LOG.atDebug()
                 .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
                 .log("Client {} at {} connected, epoch {}", info.clientId(), client.remote(), claim.epoch());

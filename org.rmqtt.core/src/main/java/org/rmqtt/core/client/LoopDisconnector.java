@@ -2,6 +2,7 @@ package org.rmqtt.core.client;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.session.LoopContext;
 
@@ -18,8 +19,19 @@ public final class LoopDisconnector {
      * @param done called on the loop when every client has been told
      */
     public static void closeAll(LoopConnections connections, ReasonCode reason, Runnable done) {
+        close(connections, any -> true, reason, done);
+    }
+
+    /** The same for a shutdown, without the connections of the broker's own sessions. */
+    public static void closeExternal(LoopConnections connections, Runnable done) {
+        close(connections, each -> !each.connection().info().isInner(), ReasonCode.SERVER_SHUTTING_DOWN, done);
+    }
+
+    private static void close(
+            LoopConnections connections, Predicate<ClientConnection> which, ReasonCode reason, Runnable done) {
         connections.context().loop().execute(() -> {
-            for (ClientConnection connection : connections.all()) {
+            for (ClientConnection connection :
+                    connections.all().stream().filter(which).toList()) {
                 connection
                         .disconnects()
                         .disconnect(

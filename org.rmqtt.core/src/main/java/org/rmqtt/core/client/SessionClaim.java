@@ -245,10 +245,10 @@ final class SessionClaim {
                 return;
             }
             if (displaced != null) {
-                displaced
-                        .loop()
-                        .execute(() -> displaced.end(
-                                ReasonCode.SESSION_TAKEN_OVER, "the session was replaced by a clean start"));
+                String why = "the session was replaced by a clean start";
+                // its own loop would report that after the events of the new session
+                services().presence().terminated(displaced, why);
+                displaced.loop().execute(() -> displaced.end(ReasonCode.SESSION_TAKEN_OVER, why));
             }
             // checked only now: the applier ends a session that has lost its claim only if it finds it in the registry
             if (services().log().generation() == generation

@@ -468,7 +468,8 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                 drain ? parts.closeClients().apply(ReasonCode.SERVER_SHUTTING_DOWN) : Operations.DONE;
         return operations
                 .within(closed, FINISH_MILLIS)
-                .thenRunAsync(() -> stateSwitch.becomeStandalone(drain ? List.of() : expelled.returning()), thread);
+                .thenRunAsync(
+                        () -> stateSwitch.becomeStandalone(drain ? List.of() : expelled.returning(), true), thread);
     }
 
     @Override

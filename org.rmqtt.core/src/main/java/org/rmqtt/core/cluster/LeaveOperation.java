@@ -59,6 +59,7 @@ final class LeaveOperation {
     private final StateSwitch stateSwitch;
     private NodeRef self;
     private boolean isEnding;
+    private boolean isAnnounced;
     private long deadline;
     private LeaveBarrier barrier;
     private List<Imports.Session> staying;
@@ -159,7 +160,8 @@ final class LeaveOperation {
             staying = replica.with(
                     shared -> Objects.requireNonNullElseGet(watch.staying(), () -> Imports.of(shared, self, false)));
         }
-        return reply instanceof CommandReply.Accepted ? handOver() : Operations.DONE;
+        isAnnounced = reply instanceof CommandReply.Accepted;
+        return isAnnounced ? handOver() : Operations.DONE;
     }
 
     private CompletableFuture<Void> handOver() {
@@ -176,7 +178,7 @@ final class LeaveOperation {
 
     private CompletableFuture<?> goAlone() {
         if (isEnding) {
-            stateSwitch.becomeStandalone(List.of());
+            stateSwitch.becomeStandalone(List.of(), false);
             return Operations.DONE;
         }
         // other nodes accept what the clients have published, before nobody waits for that any more
@@ -187,7 +189,7 @@ final class LeaveOperation {
                         () -> steps.untilLanes(LaneSet::isIdle, deadline))
                 .thenRunAsync(
                         () -> {
-                            stateSwitch.becomeStandalone(staying);
+                            stateSwitch.becomeStandalone(staying, !isAnnounced);
                             parts.publishers().end(hold.number());
                         },
                         operations.thread());

@@ -76,6 +76,11 @@ final class LeaveWatch implements StateObserver {
     }
 
     @Override
+    public void connectionLost(ClientRecord client, NodeRef reporter) {
+        followers.connectionLost(client, reporter);
+    }
+
+    @Override
     public void nodeGone(NodeRef node, Gone how) {
         if (node.equals(own)) {
             leaves = true;

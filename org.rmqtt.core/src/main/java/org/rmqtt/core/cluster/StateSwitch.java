@@ -162,11 +162,11 @@ final class StateSwitch implements StateReplica.Watcher {
                 this);
     }
 
-    /** The last step of leaving: continues with a standalone log and these sessions. */
-    void becomeStandalone(List<Imports.Session> staying) {
+    /** The last step of leaving: continues with a standalone log and these sessions. See {@link StandaloneLog#reset}. */
+    void becomeStandalone(List<Imports.Session> staying, boolean isPresumedDown) {
         StandaloneLog standalone = node.standalone();
         parts.side().setInboxes(standalone);
-        standalone.reset(staying);
+        standalone.reset(staying, isPresumedDown);
         hub.leave();
         Set<String> stay =
                 staying.stream().map(each -> each.client().clientId()).collect(Collectors.toSet());

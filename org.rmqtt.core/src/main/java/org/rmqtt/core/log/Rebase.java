@@ -26,7 +26,8 @@ final class Rebase {
                     List.of(),
                     c.claimant(),
                     c.seenIndex(),
-                    c.lastConnect());
+                    c.lastConnect(),
+                    c.connectionNumber());
         } else if (command instanceof Command.Subscribe c) {
             return new Command.Subscribe(node, c.clientId(), epoch, c.number(), c.filters(), c.report());
         } else if (command instanceof Command.Unsubscribe c) {

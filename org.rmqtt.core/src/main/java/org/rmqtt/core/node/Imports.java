@@ -23,17 +23,24 @@ public final class Imports {
                     && filters.stream().anyMatch(filter -> filter.options().qos() != QoS.AT_MOST_ONCE);
         }
 
-        /** For a standalone log. */
-        Command.Import command(NodeRef origin, long nowMillis) {
-            return command(origin, client.connectionId(), false, nowMillis);
+        /** For a standalone log. With {@code renumbers}, a connection outranks the end that a cluster reports for it. */
+        Command.Import command(NodeRef origin, boolean renumbers, long nowMillis) {
+            long number = client.connectionNumber() + (renumbers && online ? 1 : 0);
+            return command(origin, client.connectionId(), number, false, nowMillis);
         }
 
         /** For a cluster, which must not take it for a repeat of what an earlier incarnation has imported. */
         public Command.Import joining(NodeRef origin, boolean returning, long nowMillis) {
-            return command(origin, client.connectionId() + origin.incarnation(), returning, nowMillis);
+            return command(
+                    origin,
+                    client.connectionId() + origin.incarnation(),
+                    client.connectionNumber(),
+                    returning,
+                    nowMillis);
         }
 
-        private Command.Import command(NodeRef origin, long connectionId, boolean returning, long nowMillis) {
+        private Command.Import command(
+                NodeRef origin, long connectionId, long connectionNumber, boolean returning, long nowMillis) {
             return new Command.Import(
                     origin,
                     client.clientId(),
@@ -48,7 +55,8 @@ public final class Imports {
                     client.maxQueue(),
                     nowMillis,
                     client.ownership(),
-                    client.lastConnect());
+                    client.lastConnect(),
+                    connectionNumber);
         }
     }
 

@@ -16,7 +16,13 @@ public final class LocalNode implements AutoCloseable {
     public LocalNode(NodeParts parts) {
         operations = new Operations(parts.env(), parts.env().newExecutor("rmqtt-cluster", 1));
         installer = new StateInstaller(
-                parts.nodeId(), parts.loops(), parts.registry(), parts.shells(), parts.routing(), parts.obligations());
+                parts.nodeId(),
+                parts.loops(),
+                parts.registry(),
+                parts.shells(),
+                parts.routing(),
+                parts.obligations(),
+                parts.presence());
         reaper = new SessionReaper(parts.env(), parts.registry());
         standalone = new StandaloneLog(parts, operations, installer, reaper);
     }

@@ -8,6 +8,7 @@ import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.Routing;
+import org.rmqtt.core.session.Presence;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 
@@ -25,4 +26,5 @@ public record NodeParts(
         SessionRegistry registry,
         Function<String, Session> shells,
         ObligationRunner obligations,
-        Counters counters) {}
+        Counters counters,
+        Presence presence) {}

@@ -76,7 +76,7 @@ public final class StandaloneLog implements StandaloneState, Inboxes {
     public void start(Host newHost, SessionMover newMover) {
         host = newHost;
         mover = newMover;
-        reset(List.of());
+        reset(List.of(), false);
         install();
         open();
     }
@@ -209,11 +209,15 @@ public final class StandaloneLog implements StandaloneState, Inboxes {
         return session.client().epoch() <= unclaimedUpTo;
     }
 
-    /** Starts over with a state that has these sessions. The gate stays as it is. */
-    public void reset(List<Imports.Session> sessions) {
+    /**
+     * Starts over with a state that has these sessions. The gate stays as it is.
+     *
+     * @param isPresumedDown whether the cluster that the node has left reports its clients as disconnected
+     */
+    public void reset(List<Imports.Session> sessions, boolean isPresumedDown) {
         begin();
         unclaimedUpTo = 0;
-        importAll(sessions);
+        importAll(sessions, isPresumedDown);
         for (Imports.Session each : sessions) {
             String clientId = each.client().clientId();
             ConnectionHistory.Leaving leaving = leaving(clientId);
@@ -238,7 +242,7 @@ public final class StandaloneLog implements StandaloneState, Inboxes {
         begin();
         filler.fill(state, self, known::contains);
         unclaimedUpTo = state.appliedIndex();
-        importAll(here);
+        importAll(here, false);
         install(wills);
         host.openGate();
     }
@@ -271,9 +275,9 @@ public final class StandaloneLog implements StandaloneState, Inboxes {
         isSealed = true;
     }
 
-    private void importAll(List<Imports.Session> sessions) {
+    private void importAll(List<Imports.Session> sessions, boolean renumbers) {
         long now = parts.env().currentTimeMillis();
-        sessions.forEach(session -> apply(session.command(self, now)));
+        sessions.forEach(session -> apply(session.command(self, renumbers, now)));
     }
 
     private void apply(Command command) {

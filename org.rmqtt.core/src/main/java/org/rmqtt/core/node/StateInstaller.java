@@ -7,6 +7,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.session.Presence;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.state.BrokerState;
@@ -26,6 +27,7 @@ public final class StateInstaller {
     private final Function<String, Session> shells;
     private final Routing routing;
     private final ObligationRunner obligations;
+    private final Presence presence;
 
     /** For one node; {@code shells} makes a session without a connection. */
     public StateInstaller(
@@ -34,13 +36,15 @@ public final class StateInstaller {
             SessionRegistry registry,
             Function<String, Session> shells,
             Routing routing,
-            ObligationRunner obligations) {
+            ObligationRunner obligations,
+            Presence presence) {
         this.ownNode = ownNode;
         this.loops = loops;
         this.registry = registry;
         this.shells = shells;
         this.routing = routing;
         this.obligations = obligations;
+        this.presence = presence;
     }
 
     /**
@@ -76,9 +80,11 @@ public final class StateInstaller {
             withRoutes.run();
         });
 
+        presence.follow(state);
         List<StateObserver> all = new ArrayList<>(before);
         all.add(table);
         all.add(obligations);
+        all.add(presence);
         all.addAll(after);
         return new StateObservers(all);
     }

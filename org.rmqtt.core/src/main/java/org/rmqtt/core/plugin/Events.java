@@ -2,6 +2,9 @@ package org.rmqtt.core.plugin;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.core.env.Environment;
@@ -15,6 +18,8 @@ import org.rmqtt.core.metrics.Counters;
 public final class Events implements AutoCloseable {
     static final int QUEUE_MAX_EVENTS_DEFAULT = 10_000;
 
+    private static final long DRAIN_MILLIS = 3000;
+
     private final Environment env;
     private final Counters counters;
     private final Hooks hooks;
@@ -22,6 +27,9 @@ public final class Events implements AutoCloseable {
     private final List<ListenerQueue> queues = new ArrayList<>();
     private volatile ListenerQueue[] current = {};
     private volatile long wanted;
+
+    /** What is left of the time that a shutdown may wait for listeners; negative until it begins. */
+    private volatile long drainMillis = -1;
 
     /** No listeners yet; what waits for them takes from a budget. */
     public Events(Environment env, Counters counters, Hooks hooks, MemoryBudget budget) {
@@ -60,7 +68,29 @@ public final class Events implements AutoCloseable {
         publish();
     }
 
-    synchronized void remove(Object key) {
+    /** The node is shutting down: waits until the listeners have had their queued events. All such waits share one timeout. */
+    public void drain() {
+        if (drainMillis < 0) {
+            drainMillis = DRAIN_MILLIS;
+        }
+        awaitIdle(Stream.of(current));
+    }
+
+    private void awaitIdle(Stream<ListenerQueue> some) {
+        long start = env.nanoTime();
+        env.await(
+                CompletableFuture.allOf(some.map(ListenerQueue::idle).toArray(CompletableFuture[]::new)), drainMillis);
+        drainMillis = Math.max(0, drainMillis - TimeUnit.NANOSECONDS.toMillis(env.nanoTime() - start));
+    }
+
+    void remove(Object key) {
+        if (drainMillis > 0) {
+            awaitIdle(Stream.of(current).filter(queue -> queue.key().equals(key)));
+        }
+        discard(key);
+    }
+
+    private synchronized void discard(Object key) {
         queues.removeIf(queue -> {
             boolean gone = queue.key().equals(key);
             if (gone) {
@@ -88,5 +118,10 @@ public final class Events implements AutoCloseable {
     /** Tells a listener of all events, where there is no framework. */
     public void append(BrokerListener listener) {
         add(listener, listener.getClass().getName(), listener, EventType.all(), QUEUE_MAX_EVENTS_DEFAULT);
+    }
+
+    /** The same for some {@link BrokerListener#TYPES}. */
+    public void append(BrokerListener listener, String[] types) {
+        add(listener, listener.getClass().getName(), listener, EventType.parse(types), QUEUE_MAX_EVENTS_DEFAULT);
     }
 }

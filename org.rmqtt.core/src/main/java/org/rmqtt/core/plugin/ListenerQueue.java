@@ -1,6 +1,7 @@
 package org.rmqtt.core.plugin;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
@@ -24,6 +25,9 @@ final class ListenerQueue {
     private final ArrayDeque<BrokerEvent> waiting = new ArrayDeque<>();
     private boolean running;
     private boolean closed;
+
+    /** Null unless somebody waits for the queue to become empty. */
+    private CompletableFuture<Void> idle;
 
     record Surroundings(ExecutorService executor, Counters counters, MemoryBudget budget) {}
 
@@ -89,6 +93,10 @@ final class ListenerQueue {
                 event = waiting.poll();
                 if (event == null) {
                     running = false;
+                    if (idle != null) {
+                        idle.complete(null);
+                        idle = null;
+                    }
                     return;
                 }
             }
@@ -96,6 +104,17 @@ final class ListenerQueue {
             listener.run(plugin -> plugin.onEvent(event));
         }
         surroundings.executor().execute(this::run);
+    }
+
+    /** Completes when the listener has returned from its last queued event. */
+    CompletableFuture<Void> idle() {
+        synchronized (waiting) {
+            if (!running) {
+                return CompletableFuture.completedFuture(null);
+            }
+            idle = idle == null ? new CompletableFuture<>() : idle;
+            return idle;
+        }
     }
 
     void close() {

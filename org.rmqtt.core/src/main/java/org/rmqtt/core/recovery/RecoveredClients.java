@@ -212,7 +212,8 @@ final class RecoveredClients {
                 proto.getMaxQueue(),
                 now,
                 Ownership.decode(proto.getOwnership()),
-                LastConnect.of(proto.getLastConnect()));
+                LastConnect.of(proto.getLastConnect()),
+                0);
     }
 
     /** A will that no return of its client discards: it is what a connection leaves that is no more. */
@@ -235,7 +236,8 @@ final class RecoveredClients {
                         0,
                         now,
                         Ownership.NONE,
-                        LastConnect.NONE));
+                        LastConnect.NONE,
+                        0));
         state.apply(index + 1, new Command.Disconnected(self, id, index, 0, true, now));
     }
 

@@ -70,18 +70,10 @@ public final class ClientEvents {
     }
 
     /** A client has its CONNACK. */
-    public void connected(ClientInfo client, Connect connect, boolean sessionPresent) {
+    public void connected(Session session, Connect connect, boolean sessionPresent, long connectionNumber) {
         counters.add(Counter.CONNECTED);
         counters.add(sessionPresent ? Counter.SESSION_RESUMED : Counter.SESSION_CREATED);
-        long now = services.env().currentTimeMillis();
-        if (!sessionPresent && wants(EventType.SESSION_CREATED)) {
-            emit(EventType.SESSION_CREATED, new BrokerEvent.SessionCreated(client, now));
-        }
-        if (wants(EventType.CLIENT_CONNECTED)) {
-            emit(
-                    EventType.CLIENT_CONNECTED,
-                    new BrokerEvent.ClientConnected(client, handshake(connect), sessionPresent, now));
-        }
+        services.presence().connected(session, handshake(connect), sessionPresent, connectionNumber);
     }
 
     /** A CONNECT is refused. */
@@ -99,14 +91,9 @@ public final class ClientEvents {
     }
 
     /** A connection that was accepted has ended. */
-    public void disconnected(ClientInfo client, ReasonCode reason, String detail) {
+    public void disconnected(Session session, ReasonCode reason, String detail) {
         counters.add(Counter.DISCONNECTED);
-        if (wants(EventType.CLIENT_DISCONNECTED)) {
-            emit(
-                    EventType.CLIENT_DISCONNECTED,
-                    new BrokerEvent.ClientDisconnected(
-                            client, reason, detail, services.env().currentTimeMillis()));
-        }
+        services.presence().disconnected(session, reason, detail);
     }
 
     /** A client has sent PINGREQ. */
@@ -141,15 +128,7 @@ public final class ClientEvents {
 
     void terminated(Session session, String why) {
         counters.add(Counter.SESSION_TERMINATED);
-        if (wants(EventType.SESSION_TERMINATED)) {
-            emit(
-                    EventType.SESSION_TERMINATED,
-                    new BrokerEvent.SessionTerminated(
-                            session.clientId(),
-                            session.client(),
-                            why,
-                            services.env().currentTimeMillis()));
-        }
+        services.presence().terminated(session, why);
     }
 
     // ---- SUBSCRIBE and UNSUBSCRIBE

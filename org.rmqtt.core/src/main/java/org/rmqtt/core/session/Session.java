@@ -66,6 +66,9 @@ public final class Session extends MergingRecipient implements LocalClient {
     /** Guarded by the entry of this session in the {@link SessionRegistry}. */
     int identityBytes;
 
+    /** Guarded by the entry of this client id in {@link Presence}. */
+    boolean isEndReported;
+
     // lives as long as the connection
     private volatile SessionConnection connection;
 
@@ -642,7 +645,8 @@ public final class Session extends MergingRecipient implements LocalClient {
         if (old != null) {
             old.loseSession(reason, why);
         }
-        context.services().registry().remove(this);
+        // first: once the session is out of the registry, another loop may report its successor
         context.clientEvents().terminated(this, why);
+        context.services().registry().remove(this);
     }
 }

@@ -22,6 +22,7 @@ import org.rmqtt.state.Command.NodeRef;
  * @param cluster what is asked of a cluster
  * @param wills the wills that are not published yet
  * @param throttled the clients that are slowed down
+ * @param presence reports who is connected
  */
 public record SessionServices(
         Environment env,
@@ -33,7 +34,8 @@ public record SessionServices(
         DelayedMessages delayed,
         ClusterSide cluster,
         OpenWills wills,
-        ThrottledClients throttled) {
+        ThrottledClients throttled,
+        Presence presence) {
     /** This node in its present incarnation. */
     public NodeRef node() {
         return log.node();

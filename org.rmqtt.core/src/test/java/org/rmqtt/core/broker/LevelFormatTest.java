@@ -20,4 +20,16 @@ class LevelFormatTest {
         sample.addFiles(data);
         assertThat(new LevelFile(data, Runnable::run, 2000).countdown()).isEqualTo(countdown);
     }
+
+    @FormatSample(
+            file = "files-that-earlier-releases-ignore/connection-number.txt",
+            writers = ConnectionNumberFile.class)
+    void connectionNumber(Sample sample, @TempDir Path data) throws IOException {
+        ConnectionNumberFile file = new ConnectionNumberFile(data, Runnable::run);
+        assertThat(file.read()).isZero();
+        file.write(1_800_000_000_000_000L);
+        file.write(7);
+        sample.addFiles(data);
+        assertThat(new ConnectionNumberFile(data, Runnable::run).read()).isEqualTo(1_800_000_000_000_000L);
+    }
 }

@@ -18,8 +18,11 @@ import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.loop.ManualLoop;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.plugin.Events;
+import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.session.Presence;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.state.BrokerState;
@@ -49,7 +52,12 @@ class StandaloneLogTest {
                 throw new AssertionError("the mover has claimed the session " + clientId);
             },
             new ObligationRunner(env, NODE, new OpenWills(new MemoryBudget(env, 1 << 20))),
-            counters));
+            counters,
+            new Presence(
+                    env,
+                    NODE,
+                    new Events(env, counters, new Hooks(env, counters), new MemoryBudget(env, 1 << 20)),
+                    new SessionRegistry())));
     private final StandaloneLog log = node.standalone();
     private final TestHost host = new TestHost();
 

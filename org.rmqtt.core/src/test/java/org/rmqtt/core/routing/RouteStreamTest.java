@@ -62,7 +62,8 @@ class RouteStreamTest implements RouteListener {
                     List.of(),
                     new Claimant(1, Claimant.Takeover.SHARE),
                     0,
-                    LastConnect.NONE));
+                    LastConnect.NONE,
+                    0));
             List<Command.Filter> filters = Stream.of(texts)
                     .map(text -> new Command.Filter(
                             TopicFilter.parse(text).orElseThrow(), SubscriptionOptions.of(QoS.AT_MOST_ONCE)))

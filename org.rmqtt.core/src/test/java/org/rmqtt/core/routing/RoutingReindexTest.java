@@ -56,7 +56,8 @@ class RoutingReindexTest {
                 List.of(),
                 new Claimant(1, Claimant.Takeover.SHARE),
                 0,
-                LastConnect.NONE));
+                LastConnect.NONE,
+                0));
         List<Command.Filter> filters = Stream.of("a/b", "a/+", "$share/g/a/#", "other")
                 .map(text -> new Command.Filter(
                         TopicFilter.parse(text).orElseThrow(), SubscriptionOptions.of(QoS.AT_MOST_ONCE)))

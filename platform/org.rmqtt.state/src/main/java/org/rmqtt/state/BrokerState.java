@@ -265,6 +265,11 @@ public final class BrokerState {
         return data.timeMillis;
     }
 
+    /** The highest {@link ClientRecord#connectionNumber} so far. */
+    public long lastConnectionNumber() {
+        return data.lastConnectionNumber;
+    }
+
     /** A number that is equal on nodes that have applied the same commands with the same outcome. */
     public long digest() {
         return data.digest;

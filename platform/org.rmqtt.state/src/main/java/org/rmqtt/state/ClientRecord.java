@@ -18,6 +18,7 @@ public final class ClientRecord {
 
     volatile long epoch;
     long connectionId;
+    long connectionNumber;
     CommandReply claimReply;
     long lastNumber;
     CommandReply lastReply;
@@ -100,6 +101,19 @@ public final class ClientRecord {
         return connectionId;
     }
 
+    /**
+     * Orders the connections of a client in presence events; 0 if the claim had none. Unlike the epoch, it stays the same in another log.
+     * An earlier release does not store it, so no rule may depend on it.
+     */
+    public long connectionNumber() {
+        return connectionNumber;
+    }
+
+    /** Whether the connection or session began without this log. */
+    public boolean isImported() {
+        return claimReply instanceof CommandReply.Imported;
+    }
+
     /** The will of the connection, or null. */
     public Will will() {
         return will;
@@ -133,6 +147,7 @@ public final class ClientRecord {
         copy.owner = owner;
         copy.epoch = epoch;
         copy.connectionId = connectionId;
+        copy.connectionNumber = connectionNumber;
         copy.online = online;
         copy.expirySeconds = expirySeconds;
         copy.maxQueue = maxQueue;

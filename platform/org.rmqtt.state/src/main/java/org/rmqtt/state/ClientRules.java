@@ -62,8 +62,13 @@ final class ClientRules {
             client = data.create(command.clientId());
         }
         client.ownership = present ? ownership : ownership.emptied();
+        number(client, command.connectionNumber() == 0 ? 0 : nextNumber(command.connectionNumber()));
         CommandReply reply = new CommandReply.Claimed(
-                data.appliedIndex, old == null ? -1 : old.id(), present, client.ownership.inheritedMillis());
+                data.appliedIndex,
+                old == null ? -1 : old.id(),
+                present,
+                client.ownership.inheritedMillis(),
+                client.connectionNumber);
         take(client, command.origin(), command.connectionId(), reply);
         client.online = true;
         client.expirySeconds = command.expirySeconds();
@@ -84,6 +89,15 @@ final class ClientRules {
         }
         data.observer().changed(client);
         return reply;
+    }
+
+    private long nextNumber(long lowest) {
+        return Math.max(data.lastConnectionNumber + 1, lowest);
+    }
+
+    private void number(ClientRecord client, long connectionNumber) {
+        client.connectionNumber = connectionNumber;
+        data.lastConnectionNumber = Math.max(data.lastConnectionNumber, connectionNumber);
     }
 
     /** An index beyond this log is from a standalone log, whose node has seen no claim of this one. */
@@ -145,6 +159,9 @@ final class ClientRules {
         CommandReply reply =
                 new CommandReply.Imported(data.appliedIndex, command.origin().id(), from);
         take(client, command.origin(), command.connectionId(), reply);
+        // NodeDown has reported the end of a returning connection under its previous number
+        boolean isRenumbered = command.returning() && command.connectionNumber() != 0;
+        number(client, isRenumbered ? nextNumber(command.connectionNumber() + 1) : command.connectionNumber());
         client.online = command.online();
         client.expirySeconds = command.expirySeconds();
         client.maxQueue = command.maxQueue();

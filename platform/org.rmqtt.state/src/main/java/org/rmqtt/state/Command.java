@@ -109,6 +109,7 @@ public sealed interface Command {
      * @param claimant who the client is
      * @param seenIndex the claim is refused if the client has been claimed after this index; 0 makes it unconditional
      * @param lastConnect what operators see of this CONNECT
+     * @param connectionNumber the lowest {@link ClientRecord#connectionNumber} that the connection may get; with 0 it gets none
      */
     record Claim(
             NodeRef origin,
@@ -122,7 +123,8 @@ public sealed interface Command {
             List<Long> silent,
             Claimant claimant,
             long seenIndex,
-            LastConnect lastConnect)
+            LastConnect lastConnect,
+            long connectionNumber)
             implements FromNode, Timed {
         /** A claim of a node that hears all others, which leaves the ownership of the session as it is. */
         public Claim(
@@ -146,7 +148,8 @@ public sealed interface Command {
                     List.of(),
                     Claimant.NONE,
                     0,
-                    LastConnect.NONE);
+                    LastConnect.NONE,
+                    0);
         }
     }
 
@@ -191,6 +194,7 @@ public sealed interface Command {
      * @param maxQueue as in {@link Claim}
      * @param ownership which identity holds the session
      * @param lastConnect as in {@link Claim}
+     * @param connectionNumber the number of the connection, or 0; that of a returning node gets a higher one
      */
     record Import(
             NodeRef origin,
@@ -206,7 +210,8 @@ public sealed interface Command {
             int maxQueue,
             long timeMillis,
             Ownership ownership,
-            LastConnect lastConnect)
+            LastConnect lastConnect,
+            long connectionNumber)
             implements FromNode, Timed {}
 
     /** A session ends because an operator says so, or because a full store evicts it. */

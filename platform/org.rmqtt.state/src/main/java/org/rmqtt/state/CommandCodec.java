@@ -153,6 +153,7 @@ public final class CommandCodec {
                 .setMaxQueue(command.maxQueue())
                 .addAllSilent(command.silent())
                 .setSeenIndex(command.seenIndex())
+                .setConnectionNumber(command.connectionNumber())
                 .setIdentity(command.claimant().identity())
                 .setTakeoverValue(command.claimant().takeover().ordinal());
         if (command.will() != null) {
@@ -173,6 +174,7 @@ public final class CommandCodec {
                 .setExpirySeconds(command.expirySeconds())
                 .setWillDueMillis(command.willDueMillis())
                 .setReturning(command.returning())
+                .setConnectionNumber(command.connectionNumber())
                 .setMaxQueue(command.maxQueue());
         if (command.will() != null) {
             proto.setWill(WireMessages.encode(command.will()));
@@ -266,7 +268,8 @@ public final class CommandCodec {
                 List.copyOf(proto.getSilentList()),
                 new Claimant(proto.getIdentity(), Claimant.Takeover.values()[proto.getTakeoverValue()]),
                 proto.getSeenIndex(),
-                LastConnect.of(proto.getLastConnect()));
+                LastConnect.of(proto.getLastConnect()),
+                proto.getConnectionNumber());
     }
 
     private static List<Command.Inbox> inboxesOf(List<InboxProto> protos) {
@@ -321,7 +324,8 @@ public final class CommandCodec {
                 proto.getMaxQueue(),
                 time,
                 Ownership.decode(proto.getOwnership()),
-                LastConnect.of(proto.getLastConnect()));
+                LastConnect.of(proto.getLastConnect()),
+                proto.getConnectionNumber());
     }
 
     static List<Command.Filter> filters(List<FilterProto> protos) throws InvalidProtocolBufferException {

@@ -24,8 +24,9 @@ public sealed interface CommandReply {
      * @param previousOwner the id of the node that owned it before, or -1
      * @param sessionPresent whether the session goes on [MQTT-3.2.2-2]
      * @param inheritedMillis when the session last passed to another identity, or 0
+     * @param connectionNumber see {@link ClientRecord#connectionNumber}
      */
-    record Claimed(long epoch, long previousOwner, boolean sessionPresent, long inheritedMillis)
+    record Claimed(long epoch, long previousOwner, boolean sessionPresent, long inheritedMillis, long connectionNumber)
             implements CommandReply {}
 
     /** The reply to a Configure. */

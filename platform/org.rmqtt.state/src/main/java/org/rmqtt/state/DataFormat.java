@@ -13,14 +13,14 @@ import java.util.List;
  * replace the fingerprint or the sample. Otherwise add a row with a higher level, and write that form only from that level on.
  */
 public enum DataFormat {
-    COMMANDS(BrokerState.FIRST_LEVEL, "4c283126", "command.proto", "message.proto"),
+    COMMANDS(BrokerState.FIRST_LEVEL, "ab1bb196", "command.proto", "message.proto"),
     RAFT_LOG(BrokerState.FIRST_LEVEL),
-    SNAPSHOTS(BrokerState.FIRST_LEVEL, "e3764d22", "snapshot.proto"),
+    SNAPSHOTS(BrokerState.FIRST_LEVEL, "e139f0c1", "snapshot.proto"),
     CLUSTER_IDENTITY(BrokerState.FIRST_LEVEL),
     RAFT_REQUESTS(BrokerState.FIRST_LEVEL),
     NODE_PORT(BrokerState.FIRST_LEVEL, "962f8977", "wire/peer.proto"),
     OPERATOR_QUERIES(BrokerState.FIRST_LEVEL),
-    BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "3e48f80f", "broadcast.proto"),
+    BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "2fe62573", "broadcast.proto"),
     CONSOLE_PASSWORD(BrokerState.FIRST_LEVEL),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL),
     JOURNAL_RECORDS(BrokerState.KEEPS_INBOXES, "bcec7fe3", "kept.proto", "stored.proto"),

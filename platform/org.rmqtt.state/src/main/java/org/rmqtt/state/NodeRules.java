@@ -41,7 +41,7 @@ final class NodeRules {
                 command.nodeId(), new NodeRecord(ref, command.instance(), command.minLevel(), command.maxLevel()));
         data.observer().nodeUp(ref);
         if (known != null) {
-            abandon(known.ref(), ref.id());
+            abandon(known.ref(), Gone.DOWN, ref.id());
         }
         adoptOrphans(ref.id());
         return new CommandReply.Up(ref);
@@ -53,7 +53,7 @@ final class NodeRules {
         }
         data.nodes.remove(command.node().id());
         data.observer().nodeGone(command.node(), Gone.DOWN);
-        abandon(command.node(), NOBODY);
+        abandon(command.node(), Gone.DOWN, NOBODY);
         return CommandReply.Accepted.INSTANCE;
     }
 
@@ -72,15 +72,20 @@ final class NodeRules {
                 }
             }
         }
-        abandon(command.node(), NOBODY);
+        abandon(command.node(), Gone.LEFT, NOBODY);
         return CommandReply.Accepted.INSTANCE;
     }
 
     /** What a node that is gone still held: wills are owed, clean sessions end, persistent ones find an adopter. */
-    private void abandon(NodeRef gone, long sure) {
+    private void abandon(NodeRef gone, Gone how, long sure) {
         for (ClientRecord client : data.ownedBy(gone)) {
             data.touch(client);
             if (client.online) {
+                if (how == Gone.DOWN) {
+                    // a node that has just restarted does not observe the state yet
+                    data.heaviest(client.clientId(), node -> node != gone.id())
+                            .ifPresent(reporter -> data.observer().connectionLost(client, reporter));
+                }
                 clients.goOffline(client, client.expirySeconds, true);
             }
             if (data.clients.get(client.clientId()) == client) {

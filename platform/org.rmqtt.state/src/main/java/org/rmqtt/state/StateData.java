@@ -35,6 +35,7 @@ final class StateData {
     long timeMillis;
     int level = BrokerState.FIRST_LEVEL;
     long digest;
+    long lastConnectionNumber;
     volatile Zones zones = Zones.NONE;
     private StateObserver observer;
     private volatile StateImage image;

@@ -51,6 +51,7 @@ public final class StateImage implements AutoCloseable {
                 .setTimeMillis(data.timeMillis)
                 .setLevel(data.level)
                 .setDigest(data.digest)
+                .setLastConnectionNumber(data.lastConnectionNumber)
                 .build();
         this.clientCount = data.clients.size();
         this.nodes = List.copyOf(data.nodes.values());
@@ -176,6 +177,7 @@ public final class StateImage implements AutoCloseable {
                 .setOnline(client.online)
                 .setExpirySeconds(client.expirySeconds)
                 .setMaxQueue(client.maxQueue)
+                .setConnectionNumber(client.connectionNumber)
                 .setTimeMillis(client.timeMillis);
         if (client.claimReply instanceof CommandReply.Claimed claimed) {
             proto.setClaimedEpoch(claimed.epoch())

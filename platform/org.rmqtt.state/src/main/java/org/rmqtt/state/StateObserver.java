@@ -43,6 +43,9 @@ public interface StateObserver {
     /** A node is no longer up. Told before what follows for its clients. */
     default void nodeGone(Command.NodeRef node, Gone how) {}
 
+    /** The owner of a connected client is down, and {@code reporter} is the one node that is to report that. */
+    default void connectionLost(ClientRecord client, Command.NodeRef reporter) {}
+
     /** A node waits until every node has applied the command of this index. */
     default void reportWanted(Command.NodeRef by, long index) {}
 

@@ -92,6 +92,13 @@ public final class StateObservers implements StateObserver {
     }
 
     @Override
+    public void connectionLost(ClientRecord client, Command.NodeRef reporter) {
+        for (StateObserver observer : all) {
+            observer.connectionLost(client, reporter);
+        }
+    }
+
+    @Override
     public void reportWanted(Command.NodeRef by, long index) {
         for (StateObserver observer : all) {
             observer.reportWanted(by, index);

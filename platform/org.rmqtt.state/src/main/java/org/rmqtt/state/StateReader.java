@@ -86,6 +86,7 @@ final class StateReader {
         data.timeMillis = header.getTimeMillis();
         data.level = header.getLevel();
         data.digest = header.getDigest();
+        data.lastConnectionNumber = header.getLastConnectionNumber();
     }
 
     private void node(NodeRecordProto proto) {
@@ -101,6 +102,7 @@ final class StateReader {
                 proto.getInbox().getTerm());
         client.epoch = proto.getEpoch();
         client.connectionId = proto.getConnectionId();
+        client.connectionNumber = proto.getConnectionNumber();
         client.ownership = Ownership.decode(proto.getOwnership());
         client.lastConnect = LastConnect.of(proto.getLastConnect());
         client.claimReply = proto.getImported()
@@ -109,7 +111,8 @@ final class StateReader {
                         proto.getClaimedEpoch(),
                         proto.getPreviousOwner(),
                         proto.getSessionPresent(),
-                        client.ownership.inheritedMillis());
+                        client.ownership.inheritedMillis(),
+                        client.connectionNumber);
         client.lastNumber = proto.getLastNumber();
         client.lastReply = lastReply(proto);
         client.online = proto.getOnline();

@@ -281,7 +281,8 @@ class BrokerStateSimulationTest {
                 random.nextInt(100),
                 time,
                 Ownership.NONE,
-                LastConnect.NONE);
+                LastConnect.NONE,
+                0);
     }
 
     private static List<Command.Filter> filters(Random random) {

@@ -62,7 +62,8 @@ class InboxPlaceTest {
                 List.of(silent),
                 Claimant.NONE,
                 0,
-                LastConnect.NONE));
+                LastConnect.NONE,
+                0));
         return place();
     }
 

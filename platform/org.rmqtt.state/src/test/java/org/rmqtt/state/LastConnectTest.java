@@ -33,7 +33,8 @@ class LastConnectTest {
     }
 
     private void claim(Claimant claimant, LastConnect last) throws IOException {
-        apply(new Command.Claim(NODE, "c", state.appliedIndex(), false, 60, null, 10, 0, List.of(), claimant, 0, last));
+        apply(new Command.Claim(
+                NODE, "c", state.appliedIndex(), false, 60, null, 10, 0, List.of(), claimant, 0, last, 0));
     }
 
     private static LastConnect of(String user) {

@@ -41,7 +41,8 @@ class OwnershipTest {
                 List.of(),
                 new Claimant(identity, takeover),
                 0,
-                LastConnect.NONE));
+                LastConnect.NONE,
+                0));
     }
 
     private boolean resumes(long identity, Takeover takeover) {
@@ -84,7 +85,8 @@ class OwnershipTest {
                     List.of(),
                     new Claimant(BOB, Takeover.INHERIT),
                     0,
-                    LastConnect.NONE));
+                    LastConnect.NONE,
+                    0));
         }
         assertThat(resumes(ALICE, Takeover.INHERIT)).isFalse();
         assertThat(resumes(ALICE, Takeover.INHERIT)).isTrue();

@@ -41,7 +41,19 @@ class StateFormatTest {
 
     private static Command claim(NodeRef node, String client, Claimant.Takeover takeover) {
         return new Command.Claim(
-                node, client, 11, true, 60, WILL, 13, 1000, List.of(3L), new Claimant(14, takeover), 1, LAST_CONNECT);
+                node,
+                client,
+                11,
+                true,
+                60,
+                WILL,
+                13,
+                1000,
+                List.of(3L),
+                new Claimant(14, takeover),
+                1,
+                LAST_CONNECT,
+                0);
     }
 
     private static Command imported(NodeRef node, boolean isReturning) {
@@ -59,7 +71,8 @@ class StateFormatTest {
                 22,
                 1000,
                 OWNERSHIP,
-                LAST_CONNECT);
+                LAST_CONNECT,
+                0);
     }
 
     @FormatSample(

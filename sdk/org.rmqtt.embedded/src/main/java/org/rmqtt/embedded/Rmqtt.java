@@ -242,6 +242,7 @@ public final class Rmqtt implements AutoCloseable {
             try (journal;
                     broker;
                     pluginHost) {
+                broker.beginShutdown();
                 listeners.values().forEach(PlainListener::close);
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);

@@ -19,12 +19,14 @@ final class RunCheck {
     private final Scheduler scheduler;
     private final Workload workload;
     private final Timeline timeline;
+    private final PresenceCheck presence;
 
     RunCheck(SimCluster cluster, Workload workload, Timeline timeline) {
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.workload = workload;
         this.timeline = timeline;
+        this.presence = new PresenceCheck(cluster);
     }
 
     static void fail(String problem) {
@@ -56,7 +58,10 @@ final class RunCheck {
             finish(
                     () -> {
                         cluster.nodes().forEach(SimNode::start);
-                        return history.unfinished().or(workload::rivalry).or(this::divergence);
+                        return history.unfinished()
+                                .or(workload::rivalry)
+                                .or(this::divergence)
+                                .or(() -> presence.violation(workload.clients()));
                     },
                     millis,
                     history);

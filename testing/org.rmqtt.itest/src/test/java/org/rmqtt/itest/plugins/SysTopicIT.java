@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,8 +27,12 @@ class SysTopicIT {
 
     @Test
     void publishesWhatHappensAndTheFigures() throws Exception {
+        Path events = directory.resolve("events.json");
         try (BrokerProcess broker = BrokerProcess.in(directory)
                 .plugin(NAME, "publish_interval = \"1s\"\n")
+                .plugin(
+                        "rmqtt-web-hook",
+                        "urls = ['" + events.toUri() + "']\nrule.client_disconnected = [{action = 'offline'}]\n")
                 .start()) {
             Client watcher = Client.clean("watcher", broker.port());
             watcher.subscribe("$SYS/brokers/1/+/o_t_er/#", 1);
@@ -63,6 +68,13 @@ class SysTopicIT {
             broker.plugin(NAME, "publish_interval = \"1h\"\npublish_qos = 0\n");
             broker.awaitLine(mark, line -> line.contains("metrics to $SYS topics every 3600 s, QoS 0"));
             assertThat(figures.stayedConnected()).isTrue();
+
+            assertThat(broker.terminate()).isZero();
+            assertThat(Files.readAllLines(events))
+                    .as("a shutdown is reported before the plug-ins stop")
+                    .filteredOn(line -> line.contains("the broker is shutting down"))
+                    .extracting(line -> json(line).get("clientid").getAsString())
+                    .containsExactlyInAnyOrder("watcher", "figures");
         }
     }
 }

@@ -118,6 +118,7 @@ class WebHookIT {
                         "user_properties",
                         "connected_at",
                         "session_present",
+                        "connection_number",
                         "time");
         assertThat(text(connected, "ipaddress")).startsWith("127.0.0.1:");
         assertThat(text(connected, "username")).isEqualTo("undefined");

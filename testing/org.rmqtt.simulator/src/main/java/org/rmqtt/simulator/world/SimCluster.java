@@ -83,6 +83,8 @@ public final class SimCluster {
         }
     }
 
+    private Consumer<SimNode> brokerObserver = node -> {};
+
     /** Machines on which nothing runs yet. The log lines of the calling thread go to this cluster from now on. */
     public SimCluster(long seed, Settings settings) {
         this.scheduler = new Scheduler(seed);
@@ -115,6 +117,15 @@ public final class SimCluster {
         if (isDamage ? !expectsDamage : level == Level.ERROR && (cause != null || !isEnvironment)) {
             scheduler.fail(new AssertionError(scheduler.currentThread() + " logged an error: " + text.get(), cause));
         }
+    }
+
+    /** Sets what runs for each new process, before its broker recovers anything. */
+    public void observeBrokers(Consumer<SimNode> observer) {
+        brokerObserver = observer;
+    }
+
+    void onNewBroker(SimNode node) {
+        brokerObserver.accept(node);
     }
 
     private boolean isExpectedSalvage(String line) {

@@ -38,6 +38,7 @@ public final class SimNode {
     private String zone = "";
     private LevelStore level = LevelStore.NONE;
     private Duration finalizeAfter = Duration.ZERO;
+    private long connectionNumberLimit;
 
     /** When the node last had its storage plug-in unloaded, in milliseconds; -1 if it never had. */
     private long lastWithoutStorage = -1;
@@ -71,6 +72,8 @@ public final class SimNode {
             process.setBatchLimits(standard -> cluster.settings().limits().batchLimit(standard, salt));
             broker = new Broker(process, id, process, new TopicTrees());
             broker.memory().setLimit(cluster.settings().memoryBytes());
+            broker.connectionNumbers().restore(connectionNumberLimit, limit -> connectionNumberLimit = limit);
+            cluster.onNewBroker(SimNode.this);
             broker.cluster().zone().set(zone);
             broker.cluster()
                     .disks()
@@ -120,7 +123,7 @@ public final class SimNode {
             }
             isEnding = true;
             isChanging = true;
-            broker.cluster().finish();
+            broker.beginShutdown();
             listens = false;
             if (server != null) {
                 broker.cluster().unsetLog(server, true);

@@ -39,7 +39,13 @@ abstract class BroadcastScenario extends ClusterScenario {
 
     /** Starts a broadcast cluster of three nodes. */
     final void startBroadcast(long seed) {
-        create(seed, SimCluster.Settings.of(3)).nodes().forEach(SimNode::startStandalone);
+        create(seed, SimCluster.Settings.of(3));
+        startBroadcast();
+    }
+
+    /** The same on three machines that have been created. */
+    final void startBroadcast() {
+        cluster.nodes().forEach(SimNode::startStandalone);
         cluster.start();
         List<Long> nodes = List.of(1L, 2L, 3L);
         nodes.forEach(node -> broadcast(node).join(ports.computeIfAbsent(node, Port::new), TERMS));

@@ -53,7 +53,9 @@ import org.slf4j.LoggerFactory;
             BrokerListener.TYPES + "=SessionCreated",
             BrokerListener.TYPES + "=SessionTerminated",
             BrokerListener.TYPES + "=SessionSubscribed",
-            BrokerListener.TYPES + "=SessionUnsubscribed"
+            BrokerListener.TYPES + "=SessionUnsubscribed",
+            // a shutdown or a failover reports all clients of a node at once
+            BrokerListener.QUEUE_MAX_EVENTS + ":Integer=100000"
         })
 @Designate(ocd = SysTopic.Config.class)
 public final class SysTopic implements BrokerListener, PluginFigures {
