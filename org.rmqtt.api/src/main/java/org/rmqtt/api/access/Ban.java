@@ -6,13 +6,14 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.security.Network;
+import org.rmqtt.api.time.BrokerTime;
 
 /**
  * Who is kept out, and until when.
  *
  * @param kind what the value is
  * @param value a client id, a user name, or an address or network
- * @param untilMillis its end in milliseconds since the epoch, or {@link #FOR_EVER}
+ * @param untilMillis its end in {@link BrokerTime}, or {@link #FOR_EVER}
  * @param reason for operators; clients are not told
  */
 public record Ban(Kind kind, String value, long untilMillis, String reason) {
@@ -67,11 +68,13 @@ public record Ban(Kind kind, String value, long untilMillis, String reason) {
             throw new IllegalArgumentException(
                     "the ban duration must be from 1ms to " + LONGEST.toDays() + "d, or forever");
         }
-        return new Ban(Kind.of(kind), value, System.currentTimeMillis() + time.toMillis(), reason);
+        return new Ban(Kind.of(kind), value, BrokerTime.millis() + time.toMillis(), reason);
     }
 
     /** Its end in words. */
     public String end() {
-        return untilMillis == FOR_EVER ? "forever" : "until " + Instant.ofEpochSecond(untilMillis / 1000);
+        return untilMillis == FOR_EVER
+                ? "forever"
+                : "until " + Instant.ofEpochSecond(BrokerTime.toSystem(untilMillis) / 1000);
     }
 }

@@ -14,6 +14,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.time.BrokerTime;
 
 /**
  * An event as RMQTT's web-hook and {@code $SYS} topics show it: the names and the order of RMQTT, values that any JSON
@@ -38,10 +39,10 @@ public final class EventFields {
 
     /** When it happened, in the time zone of the broker, for the field {@code time}. */
     public static String time(BrokerEvent event) {
-        return time(event.timeMillis());
+        return time(BrokerTime.toSystem(event.timeMillis()));
     }
 
-    /** Any time in the same form. */
+    /** A time of the system clock in the same form. */
     public static String time(long millis) {
         return TIME.format(Instant.ofEpochMilli(millis));
     }
@@ -57,19 +58,19 @@ public final class EventFields {
         } else if (event instanceof BrokerEvent.ClientConnected e) {
             return client(nodeId, e.client())
                     .handshake(e.client(), e.handshake())
-                    .put("connected_at", e.timeMillis())
+                    .put("connected_at", BrokerTime.toSystem(e.timeMillis()))
                     .put("session_present", e.sessionPresent())
                     .putUnlessZero("connection_number", e.connectionNumber());
         } else if (event instanceof BrokerEvent.ClientDisconnected e) {
             boolean hasAddress =
                     e.failedNode() == 0 || e.client().connection().remote().getPort() != 0;
             return client(nodeId, e.clientId(), hasAddress ? e.client() : null)
-                    .put("disconnected_at", e.timeMillis())
+                    .put("disconnected_at", BrokerTime.toSystem(e.timeMillis()))
                     .put("reason", e.detail() == null ? e.reason().text() : e.detail())
                     .putUnlessZero("connection_number", e.connectionNumber())
                     .putUnlessZero("failed_node", e.failedNode());
         } else if (event instanceof BrokerEvent.SessionCreated e) {
-            return client(nodeId, e.client()).put("created_at", e.timeMillis());
+            return client(nodeId, e.client()).put("created_at", BrokerTime.toSystem(e.timeMillis()));
         } else if (event instanceof BrokerEvent.SessionTerminated e) {
             return client(nodeId, e.clientId(), e.client()).put("reason", e.reason());
         } else if (event instanceof BrokerEvent.SubscribeReceived e) {
@@ -95,7 +96,7 @@ public final class EventFields {
         if (event instanceof BrokerEvent.MessagePublished e) {
             Message message = e.message();
             return message(message, message.qos(), message.retain(), e.packetId())
-                    .put("ts", message.createdMillis());
+                    .put("ts", BrokerTime.toSystem(message.createdMillis()));
         } else if (event instanceof BrokerEvent.MessageDelivered e) {
             return client(nodeId, e.client())
                     .message(e.message(), e.qos(), e.retain(), e.packetId())
@@ -199,7 +200,7 @@ public final class EventFields {
     }
 
     private EventFields times(Message message, long now) {
-        put("pts", message.createdMillis());
-        return put("ts", now);
+        put("pts", BrokerTime.toSystem(message.createdMillis()));
+        return put("ts", BrokerTime.toSystem(now));
     }
 }

@@ -8,6 +8,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.time.BrokerTime;
 
 /** What the retained topic {@code $SYS/links/NAME} says about a link, as in <code>{"name":"plant","state":"connected"}</code>. */
 public enum LinkStatus {
@@ -46,7 +47,7 @@ public enum LinkStatus {
                 true,
                 MessageProperties.NONE,
                 origin,
-                System.currentTimeMillis());
+                BrokerTime.millis());
     }
 
     /** A link's name has no character that JSON escapes. */

@@ -65,7 +65,7 @@ public interface RetainedState {
     /** The time of the cluster. */
     long nowMillis();
 
-    /** What to add to a time of the machine's clock, to get that of the cluster. */
+    /** What to add to a time of the machine's clock, to get that of the cluster. Messages already have the latter. */
     long clockCorrectionMillis();
 
     /** Whether retained messages are switched on, and this node has all of them. */

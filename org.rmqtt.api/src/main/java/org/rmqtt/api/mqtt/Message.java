@@ -12,8 +12,7 @@ import java.util.Objects;
  * @param retain whether the publisher set RETAIN
  * @param properties the application properties; {@link MessageProperties#NONE} for MQTT 3
  * @param origin who published it
- * @param createdMillis wall clock at which the broker took it in, milliseconds since the epoch; the lifetime counts
- *     from here
+ * @param createdMillis the {@link org.rmqtt.api.time.BrokerTime} at which the broker accepted it; the lifetime counts from here
  * @param number what tells this message from every other one that any node has taken in, so that two copies of it are
  *     known as such; 0 as long as the broker has not routed it
  */
@@ -53,13 +52,13 @@ public record Message(
         this(topic, payload, qos, retain, properties, origin, createdMillis, 0);
     }
 
-    /** Whether the lifetime is over at the given wall clock time in milliseconds. */
+    /** Whether the lifetime is over at the given broker time in milliseconds. */
     public boolean isExpired(long nowMillis) {
         return properties.hasExpiry() && nowMillis - createdMillis >= properties.expirySeconds() * 1000;
     }
 
     /**
-     * The lifetime left at the given wall clock time, in whole seconds and at least 1 as long as the message has not
+     * The lifetime left at the given broker time, in whole seconds and at least 1 as long as the message has not
      * expired [MQTT5-3.3.2-6]; {@link MessageProperties#NO_EXPIRY} when it has none.
      */
     public long remainingExpirySeconds(long nowMillis) {

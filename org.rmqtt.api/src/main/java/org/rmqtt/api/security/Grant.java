@@ -8,7 +8,7 @@ import java.util.Objects;
  * What an authenticator says of a client that it lets in. The broker holds to it also when the plug-in has gone.
  *
  * @param attributes facts for authorisers, such as a tenant
- * @param endMillis when the broker ends the connection, in milliseconds since the epoch; or {@link #NEVER}
+ * @param endMillis when the broker ends the connection, in milliseconds since the epoch by the system clock; or {@link #NEVER}
  * @param rules looked at before any authoriser is asked
  * @param lists attributes with several values, such as roles
  * @param limits replace those of the listener; they are read once, at CONNECT

@@ -70,7 +70,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
                 parts.nodeDelivery(),
                 cluster,
                 parts.counters(),
-                new RetainedCopies(parts.env(), parts.retained(), parts.counters()),
+                new RetainedCopies(parts.retained(), parts.counters()),
                 parts.shells(),
                 parts.env().newExecutor("rmqtt-broadcast", 1));
         standalone.observeWith(state -> {

@@ -50,6 +50,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
     private final Map<Long, PeerNode> peers = new ConcurrentSkipListMap<>();
     private final Set<PeerNode> flushing = new HashSet<>();
     private final Future<?> ticks;
+    private final Future<?> clockTicks;
     private volatile Broadcast.Terms terms;
 
     Mesh(
@@ -83,7 +84,13 @@ final class Mesh implements PeerListener, BroadcastGroups {
                         .setConnectionNumber(host.connectionNumbers().now())
                         .build()
                         .toByteArray()));
+        host.cluster().shareClock(network);
+        clockTicks = host.thread().scheduleWithFixedDelay(this::measureClocks, 0, 1, TimeUnit.SECONDS);
         ticks = host.thread().scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void measureClocks() {
+        peers().filter(PeerNode::isUp).forEach(peer -> host.cluster().measureClock(network, peer.id));
     }
 
     /** Takes other terms, and the peers that the network has now. */
@@ -103,6 +110,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
 
     void close() {
         ticks.cancel(false);
+        clockTicks.cancel(false);
         // the plug-in may be back in a moment: no second session is begun meanwhile
         if (!host.cluster().isMember()) {
             host.services()

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.RouteView;
@@ -33,6 +34,7 @@ import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.env.ClockCheckpoint;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
@@ -82,6 +84,7 @@ public final class Broker implements AutoCloseable {
     private static final long CLOSE_SECONDS = 5;
 
     private final ClusterClock env;
+    private final ClockCheckpoints checkpoints;
     private final List<SessionLoop> loops;
     private final Counters counters;
     private final ShownCounters shownCounters;
@@ -119,7 +122,13 @@ public final class Broker implements AutoCloseable {
 
     /** A standalone node without a journal. */
     public Broker(Environment machine, long nodeId, SessionLoops sessionLoops, TopicIndexes indexes) {
-        env = new ClusterClock(machine);
+        this(new ClusterClock(machine), nodeId, sessionLoops, indexes);
+    }
+
+    /** The same with a clock that may continue the time of an earlier process. */
+    public Broker(ClusterClock clock, long nodeId, SessionLoops sessionLoops, TopicIndexes indexes) {
+        env = clock;
+        checkpoints = new ClockCheckpoints(env);
         memory = new MemoryBudget(env, MemoryBudget.heapShare(env, MemoryBudget.DEFAULT_PERCENT));
         retained = new RetainedMessages(env, memory, indexes);
         stats = new Stats(this);
@@ -180,6 +189,7 @@ public final class Broker implements AutoCloseable {
         broadcast = new BroadcastNode(parts, services, node.standalone(), cluster, this::gate);
         keptClients = new PersistentClients(env, node.standalone());
         node.standalone().persistWith(keptClients);
+        env.findSessionsWith(keptClients::hasClients);
         cluster.startAlone();
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
@@ -251,6 +261,7 @@ public final class Broker implements AutoCloseable {
 
     private void measureState() {
         if (!closed) {
+            checkpoints.tick();
             stateMeter.sample();
             space.tick();
             eviction.tick();
@@ -331,6 +342,11 @@ public final class Broker implements AutoCloseable {
 
     Environment env() {
         return env;
+    }
+
+    /** Sets where the checkpoints of the broker's time go. The store must not block. */
+    public void persistClockTo(Consumer<ClockCheckpoint> store) {
+        checkpoints.use(store);
     }
 
     /** What plug-ins see of the broker. */
@@ -467,6 +483,7 @@ public final class Broker implements AutoCloseable {
         cluster.close();
         node.close();
         events.close();
+        checkpoints.persist();
     }
 
     /**

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -33,9 +34,11 @@ import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.core.client.BusyCheck;
 import org.rmqtt.core.cluster.ReplicatedScopes;
 import org.rmqtt.core.cluster.ReplicatedSettings;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.ProcessLoad;
 import org.rmqtt.core.loop.StartupHeapGuard;
@@ -184,6 +187,7 @@ public final class BrokerComponent {
 
     private final NettyLoops loops;
     private final Broker broker;
+    private final Optional<ClockFile> clockFile;
     private final IndexRebuilder rebuilder;
     private final BusyCheck busy;
     private final ExecutorService watchdog;
@@ -197,7 +201,12 @@ public final class BrokerComponent {
             BundleContext context, Map<String, Object> properties, @Reference TopicIndexBinding indexes) {
         Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
         loops = new NettyLoops(config.loops(), config.io());
-        broker = new Broker(SystemEnvironment.INSTANCE, config.id(), loops, indexes.latest());
+        String dataDir = context.getProperty("rmqtt.data.dir");
+        ClusterClock clock = new ClusterClock(SystemEnvironment.INSTANCE, BrokerTime.clock());
+        clockFile = Optional.ofNullable(dataDir).map(directory -> new ClockFile(Path.of(directory), clock));
+        clockFile.flatMap(ClockFile::read).ifPresent(clock::restore);
+        broker = new Broker(clock, config.id(), loops, indexes.latest());
+        clockFile.ifPresent(file -> broker.persistClockTo(file::persist));
         rebuilder = new IndexRebuilder(broker);
         indexes.listen(rebuilder::use);
         StartupHeapGuard.start(broker::isStarting, broker.journal().storeSize());
@@ -211,7 +220,6 @@ public final class BrokerComponent {
         broker.hooks().monitor().findBundlesWith(BrokerComponent::bundleOf);
         configure(config);
         levelWriter = broker.env().newExecutor("rmqtt-level", 1);
-        String dataDir = context.getProperty("rmqtt.data.dir");
         if (dataDir != null) {
             broker.cluster()
                     .finalizer()
@@ -308,6 +316,7 @@ public final class BrokerComponent {
         registrations.forEach(ServiceRegistration::unregister);
         rebuilder.close();
         broker.close();
+        clockFile.ifPresent(ClockFile::close);
         watchdog.shutdown();
         levelWriter.shutdown();
         loops.close();

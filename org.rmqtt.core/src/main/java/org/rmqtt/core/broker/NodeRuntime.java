@@ -93,7 +93,7 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public CompletionStage<Boolean> publish(Message given) {
         // a message that a plug-in publishes again is no duplicate
-        Message message = MessageTime.fromMachine(given, broker.env()).withNumber(0);
+        Message message = MessageTime.fromPlugin(given, broker.env()).withNumber(0);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         broker.systemLoop().execute(() -> {
             if (message.origin().kind() == Origin.Kind.ADMIN || message.topic().startsWith("$SYS/")) {
@@ -185,7 +185,7 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public void send(String clientId, Message message) {
-        Message addressed = MessageTime.fromMachine(message, broker.env())
+        Message addressed = MessageTime.fromPlugin(message, broker.env())
                 .withTopic(DirectTopics.of(clientId, message.topic()))
                 .withNumber(0);
         broker.systemLoop().execute(() -> broker.route(addressed));

@@ -1,7 +1,10 @@
 package org.rmqtt.core.broker;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -10,7 +13,9 @@ import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.ProcessLoad;
 import org.rmqtt.core.loop.SystemEnvironment;
@@ -20,15 +25,20 @@ import org.rmqtt.core.plugin.LoopWatchdog;
 
 /** The core without the framework, for a program that has the broker as a library. */
 public final class PlainBroker implements AutoCloseable {
+    /** The brokers of a process share its clock. */
+    private static final Set<PlainBroker> RUNNING = ConcurrentHashMap.newKeySet();
+
+    private final ClusterClock clock = new ClusterClock(SystemEnvironment.INSTANCE, BrokerTime.clock());
     private final NettyLoops loops;
     private final Broker broker;
     private final ExecutorService watchdog;
     private Journal journal;
+    private ClockFile clockFile;
 
     /** A node that takes no clients before {@link #begin}. */
     public PlainBroker(int loopCount, TopicIndexes indexes) {
         loops = new NettyLoops(loopCount, "nio");
-        broker = new Broker(SystemEnvironment.INSTANCE, 1, loops, indexes);
+        broker = new Broker(clock, 1, loops, indexes);
         broker.keptRetained().setWanted(true);
         watchdog = new LoopWatchdog(broker.hooks().monitor(), loops.turnEnds(), ProcessLoad::cpuNanos).start();
     }
@@ -71,8 +81,20 @@ public final class PlainBroker implements AutoCloseable {
         journal = storage;
     }
 
+    /** The same, and continues the broker's time from a directory that the journal locks, unless another broker is using the clock. */
+    public void recover(Journal storage, Path directory) throws IOException {
+        clockFile = new ClockFile(directory, clock);
+        if (RUNNING.isEmpty()) {
+            clockFile.read().ifPresent(clock::restore);
+        }
+        RUNNING.add(this);
+        recover(storage);
+        broker.persistClockTo(clockFile::persist);
+    }
+
     /** Subscribes the feeds that are open, and returns the entry point for connections. */
     public ConnectionGate begin() {
+        RUNNING.add(this);
         broker.feeds().begin();
         return broker.gate();
     }
@@ -99,6 +121,10 @@ public final class PlainBroker implements AutoCloseable {
             broker.journal().leave(journal);
         }
         broker.close();
+        if (clockFile != null) {
+            clockFile.close();
+        }
+        RUNNING.remove(this);
         watchdog.shutdown();
         loops.close();
     }

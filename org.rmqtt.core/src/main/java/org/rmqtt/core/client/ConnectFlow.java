@@ -258,7 +258,7 @@ final class ConnectFlow {
             return;
         }
         info = info.with((AuthDecision.Allow) login.decision());
-        if (info.grant().endMillis() <= client.context().env().currentTimeMillis()) {
+        if (info.grant().endMillis() <= client.context().env().systemMillis()) {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }

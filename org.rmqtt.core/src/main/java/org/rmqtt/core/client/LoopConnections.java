@@ -126,7 +126,7 @@ public final class LoopConnections {
         long now = context.env().nanoTime();
         detectPause(now);
         lastTick = now();
-        long nowMillis = context.env().currentTimeMillis();
+        long nowMillis = context.env().systemMillis();
         for (int i = connections.size() - 1; i >= 0; i--) {
             connections.get(i).tick(now, nowMillis);
         }

@@ -148,7 +148,7 @@ final class PublishFlow {
 
     /** A message of a plug-in, which is answered with PUBACK whatever its QoS. */
     void onInner(Message message, int packetId, long delaySeconds) {
-        Message numbered = MessageTime.fromMachine(message, context.env())
+        Message numbered = MessageTime.fromPlugin(message, context.env())
                 .withNumber(context.delivery().nextNumber());
         if (DirectTopics.isAppended(message.topic())) {
             accept(numbered, QoS.AT_LEAST_ONCE, packetId, NOW);

@@ -190,7 +190,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     }
 
     private void listenToPeers(RetainedSync retained, CapacityMonitor capacity) {
-        RetainedCopies copies = new RetainedCopies(parts.env(), parts.retained(), parts.counters());
+        RetainedCopies copies = new RetainedCopies(parts.retained(), parts.counters());
         hub.start(
                 new PeerDispatcher(
                         () -> state.membership() instanceof Membership.HandingOver leaving ? leaving.barrier() : null,
@@ -288,6 +288,16 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
         witnesses.use(network);
         joinHeartbeat.use(network);
         diskReports.use(network);
+    }
+
+    /** Answers the clock measurements of a broadcast cluster, whose nodes send no heartbeats. */
+    public void shareClock(PeerNetwork network) {
+        witnesses.answerOn(network);
+    }
+
+    /** Synchronizes the broker's time with a node of a broadcast cluster. Call it once a second. */
+    public void measureClock(PeerNetwork network, long node) {
+        witnesses.measure(network, node);
     }
 
     /** A log is there that has caught up: this node joins, or goes on in the place that it has kept. */

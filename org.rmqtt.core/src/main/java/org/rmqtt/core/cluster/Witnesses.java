@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.env.ClusterClock;
+import org.rmqtt.core.env.ClusterClock.Rank;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.journal.StorageIdentity;
 import org.rmqtt.core.node.Operations;
@@ -32,9 +33,6 @@ final class Witnesses {
 
     private volatile PeerNetwork network;
 
-    /** Confined to the cluster's thread. */
-    private boolean isClockWrong;
-
     Witnesses(ClusterClock clock, StorageIdentity storage) {
         this.clock = clock;
         this.storage = storage;
@@ -44,15 +42,20 @@ final class Witnesses {
     void use(PeerNetwork newNetwork) {
         network = newNetwork;
         if (newNetwork != null) {
-            newNetwork.answer(SUBJECT, question -> answer(question.fromNode()));
+            answerOn(newNetwork);
         }
+    }
+
+    void answerOn(PeerNetwork peers) {
+        peers.answer(SUBJECT, question -> answer(question.fromNode()));
     }
 
     private byte[] answer(long node) {
         StorageIdentity.Version known = storage.witnessed(node);
         return WitnessProto.newBuilder()
-                .setWallMillis(clock.wallMillis())
+                .setWallMillis(clock.currentTimeMillis())
                 .setClusterMillis(clock.agreedMillis())
+                .setHasSessions(clock.hasSessions())
                 .setStore(known.store())
                 .setStoreVersion(known.version())
                 .build()
@@ -62,27 +65,24 @@ final class Witnesses {
     /** Adds this node's clock and storage to a heartbeat; the cluster's thread. */
     void describe(HeartbeatProto.Builder heartbeat) {
         StorageIdentity.Version own = storage.advance();
-        heartbeat.setWallMillis(clock.wallMillis()).setStore(own.store()).setStoreVersion(own.version());
-        long correction = clock.clockCorrectionMillis();
-        if (correction != 0 && !isClockWrong) {
-            LOG.warn(
-                    "The clock of this node differs from the cluster's by {} ms; using the cluster's time",
-                    -correction);
-        }
-        isClockWrong = correction != 0;
+        heartbeat.setWallMillis(clock.currentTimeMillis()).setStore(own.store()).setStoreVersion(own.version());
     }
 
     /** A heartbeat has come; any thread. */
     void onHeartbeat(long node, HeartbeatProto heartbeat) {
         PeerNetwork current = network;
-        if (heartbeat.getWallMillis() != 0
-                && !clock.confirm(node, heartbeat.getWallMillis())
-                && current != null
-                && measuring.add(node)) {
+        if (heartbeat.getWallMillis() != 0 && !clock.confirm(node, heartbeat.getWallMillis()) && current != null) {
+            measure(current, node);
+        }
+        storage.witness(node, new StorageIdentity.Version(heartbeat.getStore(), heartbeat.getStoreVersion()));
+    }
+
+    /** Measures a node's clock, unless a measurement is in flight; any thread. */
+    void measure(PeerNetwork current, long node) {
+        if (measuring.add(node)) {
             ask(current, node, clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS))
                     .whenComplete((witness, failure) -> measuring.remove(node));
         }
-        storage.witness(node, new StorageIdentity.Version(heartbeat.getStore(), heartbeat.getStoreVersion()));
     }
 
     /** Asks all other nodes. Completes when each has answered or failed, or after a timeout; later answers are ignored.
@@ -118,11 +118,20 @@ final class Witnesses {
         return response.applyToEither(timeout.thenApply(over -> new byte[0]), bytes -> {
             WitnessProto witness = parse(node, bytes);
             if (clock.nanoTime() - start <= TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS)) {
-                clock.adopt(witness.getClusterMillis());
-                clock.observe(node, witness.getWallMillis());
+                observe(node, witness);
             }
             return witness;
         });
+    }
+
+    /** Earlier releases send their system clock as {@code wall_millis}, so {@code cluster_millis} has precedence. */
+    private void observe(long node, WitnessProto witness) {
+        if (witness.getClusterMillis() != 0) {
+            clock.observe(node, witness.getClusterMillis(), Rank.SYNCHRONIZED);
+        } else {
+            Rank rank = witness.getHasSessions() ? Rank.STARTING_WITH_SESSIONS : Rank.STARTING;
+            clock.observe(node, witness.getWallMillis(), rank);
+        }
     }
 
     /** The response is empty if the request has failed, as it does with a node of release b10a2f72. */

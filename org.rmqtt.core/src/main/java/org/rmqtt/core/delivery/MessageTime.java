@@ -3,31 +3,31 @@ package org.rmqtt.core.delivery;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
 
-/** Translates the creation time of a message between the cluster's clock, which the core uses, and the machine's. */
+/** Accepts messages of plug-ins that stamp them with the system clock instead of the broker's time. */
 public final class MessageTime {
+    private static final long RECENT_MILLIS = 60_000;
+
     private MessageTime() {}
 
-    /** A message that a plug-in has stamped. */
-    public static Message fromMachine(Message message, Environment env) {
-        return shifted(message, env.clockCorrectionMillis());
-    }
-
-    /** A message whose age a plug-in or a transport is going to compute. */
-    public static Message toMachine(Message message, Environment env) {
-        return shifted(message, -env.clockCorrectionMillis());
-    }
-
-    private static Message shifted(Message message, long millis) {
-        return millis == 0
-                ? message
-                : new Message(
-                        message.topic(),
-                        message.payload(),
-                        message.qos(),
-                        message.retain(),
-                        message.properties(),
-                        message.origin(),
-                        message.createdMillis() + millis,
-                        message.number());
+    /** Translates a creation time that is recent by the system clock, and closer to it than to the broker's time. */
+    public static Message fromPlugin(Message message, Environment env) {
+        long offset = env.clockCorrectionMillis();
+        if (offset == 0) {
+            return message;
+        }
+        long now = env.currentTimeMillis();
+        long translated = message.createdMillis() + offset;
+        if (Math.abs(now - translated) >= Math.min(RECENT_MILLIS, Math.abs(now - message.createdMillis()))) {
+            return message;
+        }
+        return new Message(
+                message.topic(),
+                message.payload(),
+                message.qos(),
+                message.retain(),
+                message.properties(),
+                message.origin(),
+                Math.min(now, translated),
+                message.number());
     }
 }

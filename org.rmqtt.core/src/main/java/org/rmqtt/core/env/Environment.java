@@ -14,12 +14,17 @@ public interface Environment {
     /** The monotonic clock. */
     long nanoTime();
 
-    /** The wall clock. */
+    /** The broker's time, which a step of the system clock does not move. Below {@link ClusterClock} it is the system clock. */
     long currentTimeMillis();
 
-    /** How far {@link #currentTimeMillis} is ahead of the machine's clock, which plug-ins and transports read. */
+    /** How far {@link #currentTimeMillis} is ahead of the system clock. */
     default long clockCorrectionMillis() {
         return 0;
+    }
+
+    /** The system clock, for comparisons with a date from outside. */
+    default long systemMillis() {
+        return currentTimeMillis() - clockCorrectionMillis();
     }
 
     /** A random number; not for secrets. */

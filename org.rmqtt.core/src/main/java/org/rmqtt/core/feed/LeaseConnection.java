@@ -13,7 +13,6 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.session.LeaseWindow;
 
 /** The connection to the session of a work queue. Its MQTT window is 0: messages leave the session only as leases. */
@@ -31,8 +30,7 @@ final class LeaseConnection extends FeedConnection {
 
         Lease(LeaseWindow.Slot slot) {
             this.slot = slot;
-            this.message = forReader(
-                    MessageTime.toMachine(slot.message(), session().context().env()));
+            this.message = forReader(slot.message());
         }
 
         @Override

@@ -22,7 +22,6 @@ import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
-import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.node.MembershipView;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.MessageSink;
@@ -135,8 +134,7 @@ final class NodeMailbox implements Mailbox {
     @Override
     public void send(Mail mail) {
         MailProto.Builder proto = MailProto.newBuilder().setHeader(ByteString.copyFrom(mail.header()));
-        mail.messages()
-                .forEach(each -> proto.addMessages(WireMessages.encode(MessageTime.fromMachine(each, context.env()))));
+        mail.messages().forEach(each -> proto.addMessages(WireMessages.encode(each)));
         Message message = new Message(
                 DirectTopics.of(InnerIds.mailbox(mail.node(), name), Feed.APPENDED),
                 proto.build().toByteArray(),
@@ -153,7 +151,7 @@ final class NodeMailbox implements Mailbox {
             MailProto proto = MailProto.parseFrom(message.payload());
             List<Message> messages = new ArrayList<>(proto.getMessagesCount());
             for (ByteString each : proto.getMessagesList()) {
-                messages.add(MessageTime.toMachine(WireMessages.decode(each), context.env()));
+                messages.add(WireMessages.decode(each));
             }
             if (!isClosed) {
                 receiver.accept(

@@ -231,7 +231,7 @@ public final class StateReplica implements StateMachine, StateLog {
             aheadSaid = now;
             LOG.error(
                     "The clock of this node is more than {} s ahead of the leader's; its commands are"
-                            + " rejected. Synchronize the clocks",
+                            + " rejected until it has the cluster's time. Check the node port",
                     BrokerState.MAX_AHEAD_MILLIS / 1000);
         }
     }

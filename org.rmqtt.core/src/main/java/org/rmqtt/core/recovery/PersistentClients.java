@@ -119,6 +119,11 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         return journal;
     }
 
+    /** Whether any standalone session or will is persisted; any thread. */
+    public boolean hasClients() {
+        return !clients.isEmpty();
+    }
+
     // ---- the journal comes and goes
 
     @Override

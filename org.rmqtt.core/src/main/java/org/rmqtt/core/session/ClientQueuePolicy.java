@@ -4,7 +4,6 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.routing.Share;
 
@@ -28,9 +27,6 @@ final class ClientQueuePolicy implements QueuePolicy {
         Message seen = session.shown(message);
         if (seen == null) {
             return null;
-        }
-        if (seen.properties().hasExpiry()) {
-            seen = MessageTime.toMachine(seen, session.context().env());
         }
         Hooks hooks = session.context().services().hooks();
         if (!hooks.deliveryInterceptors().isEmpty()

@@ -10,7 +10,6 @@ import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
@@ -152,9 +151,7 @@ public final class FeedQueue implements QueuePolicy {
     /** A feed gets whole topics, and no delivery interceptor applies. */
     @Override
     public Message shown(Message message) {
-        return granted != null
-                ? granted.shown(message)
-                : MessageTime.toMachine(message, outbound.session().context().env());
+        return granted != null ? granted.shown(message) : message;
     }
 
     @Override

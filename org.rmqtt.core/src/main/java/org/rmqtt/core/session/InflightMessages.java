@@ -106,7 +106,7 @@ public final class InflightMessages {
         long restored = journal == null ? 0 : journal.restoredMillis();
         if (restored != 0
                 && session().kind() == SessionKind.Client.ORDINARY
-                && session().context().env().currentTimeMillis() - restored < PacketIdRelease.PERIOD.toMillis()) {
+                && session().context().env().systemMillis() - restored < PacketIdRelease.PERIOD.toMillis()) {
             idRelease = new PacketIdRelease(session().loop(), this::releaseUnused, outbound::drain);
             // after another restart, the new messages must not count as sent within the window of the backup
             persistSent();

@@ -12,7 +12,6 @@ import org.rmqtt.api.broker.MessagePage.Item;
 import org.rmqtt.api.broker.MessagePage.State;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.EvictedQueue;
 import org.rmqtt.core.inbox.InboxEntry;
@@ -192,7 +191,7 @@ public final class QueueBrowser {
     }
 
     private Item item(State state, int packetId, QoS qos, boolean retain, Message message) {
-        Message shown = MessageTime.toMachine(DirectTopics.shown(message), env);
+        Message shown = DirectTopics.shown(message);
         long lifetime = outbound.lifetimeMillis(message);
         long expires = lifetime < 0 ? 0 : shown.createdMillis() + lifetime;
         return new Item(state, packetId, qos, retain, Optional.of(shown), expires);

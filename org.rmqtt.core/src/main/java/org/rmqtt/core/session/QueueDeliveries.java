@@ -19,7 +19,6 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.routing.LocalSubscription;
 
@@ -128,7 +127,7 @@ final class QueueDeliveries {
 
     private void write(Entry entry, Session session) {
         Environment env = session.context().env();
-        Message message = MessageTime.fromMachine(entry.delivery.message(), env);
+        Message message = entry.delivery.message();
         if (message.isExpired(env.currentTimeMillis())) {
             entry.end(Outcome.EXPIRED);
             return;

@@ -6,17 +6,24 @@ import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.core.env.ClusterClock.Rank;
 
 class ClusterClockTest {
     private static final long HOUR = 3_600_000;
 
     private long now = 1000 * HOUR;
     private long ownError;
+    private ClusterClock clock = start(0);
 
-    private final ClusterClock clock = new ClusterClock((Environment) Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {Environment.class},
-            (proxy, method, arguments) -> method.getName().equals("nanoTime") ? now * 1_000_000 : now + ownError));
+    /** A new process on a machine whose clock has this error. */
+    private ClusterClock start(long error) {
+        ownError = error;
+        return new ClusterClock((Environment) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Environment.class},
+                (proxy, method, arguments) -> method.getName().equals("nanoTime") ? now * 1_000_000 : now + ownError));
+    }
 
     /** Nodes 2 and 3 have had right clocks for a while. */
     private void settle() {
@@ -25,11 +32,11 @@ class ClusterClockTest {
         }
     }
 
-    /** A second passes, in which nodes 2, 3 and so on send heartbeats with these errors. */
+    /** A second passes, in which the synchronized nodes 2, 3 and so on are measured with these errors. */
     private void beat(long... errors) {
         now += 1000;
         for (int i = 0; i < errors.length; i++) {
-            clock.observe(2 + i, now + errors[i]);
+            clock.observe(2 + i, now + errors[i], Rank.SYNCHRONIZED);
         }
     }
 
@@ -38,12 +45,12 @@ class ClusterClockTest {
     }
 
     @Test
-    void aNodeThatIsAloneUsesItsOwnClock() {
+    void aNodeThatIsAloneAgainKeepsTheTimeOfTheCluster() {
+        clock = start(HOUR);
         beat(0, 0);
         clock.forgetPeers();
-        ownError = HOUR;
 
-        assertThat(error()).isEqualTo(HOUR);
+        assertThat(error()).isZero();
     }
 
     @Test
@@ -53,33 +60,41 @@ class ClusterClockTest {
 
         assertThat(error()).isZero();
         assertThat(clock.clockCorrectionMillis()).isEqualTo(HOUR);
+        assertThat(clock.systemMillis()).isEqualTo(now - HOUR);
     }
 
-    @Test
-    void ofTwoNodesTheOneThatHasNotJumpedIsRight() {
-        beat(0);
-        beat(HOUR);
-        assertThat(error()).isZero();
-
+    @ParameterizedTest
+    @CsvSource({"7200000, 7200000", "0, 0", "-7200000, 0"})
+    void theDowntimeIsTheDifferenceOfTheSystemClockAndAtLeastZero(long difference, long downtime) {
         ownError = HOUR;
-        beat(HOUR);
-        assertThat(error()).isEqualTo(HOUR);
+        ClockCheckpoint checkpoint = clock.checkpoint();
+
+        clock = start(HOUR + difference);
+        clock.restore(checkpoint);
+
+        assertThat(error()).isEqualTo(downtime);
     }
 
-    @Test
-    void aNodeThatStartsWithAWrongClockFollowsTheOthers() {
-        ownError = HOUR;
-        beat(0, 0);
+    @ParameterizedTest
+    @CsvSource({"3600000, 0", "-3600000, -3600000"})
+    void twoSynchronizedNodesConvergeOnTheEarlierTime(long other, long expected) {
+        settle();
+        for (int i = 0; i < 10; i++) {
+            beat(other);
+        }
 
-        assertThat(error()).isZero();
+        assertThat(error()).isEqualTo(expected);
     }
 
-    @Test
-    void aNodeThatStartsWithAWrongClockFollowsOneThatKnowsTheTimeOfTheCluster() {
-        ownError = HOUR;
+    @ParameterizedTest
+    @ValueSource(longs = {HOUR, -HOUR})
+    void aNodeThatStartsWithAWrongClockFollowsOneThatKnowsTheTimeOfTheCluster(long error) {
+        clock = start(error);
         assertThat(clock.agreedMillis()).isZero();
 
-        clock.adopt(now);
+        beat(0);
+        assertThat(error()).isZero();
+        clock.observe(3, now - 2 * HOUR, Rank.STARTING_WITH_SESSIONS);
         beat(0);
         beat(0);
 
@@ -112,21 +127,41 @@ class ClusterClockTest {
     }
 
     @Test
-    void aStepOfAllClocksIsFollowedAtOnce() {
+    void startingNodesDoNotOutvoteASynchronizedOne() {
         settle();
-        ownError = HOUR;
-        beat(HOUR, HOUR);
+        for (int i = 0; i < 10; i++) {
+            now += 1000;
+            clock.observe(2, now + HOUR, Rank.STARTING);
+            clock.observe(3, now + HOUR, Rank.STARTING);
+        }
 
-        assertThat(error()).isEqualTo(HOUR);
+        assertThat(error()).isZero();
     }
 
     @ParameterizedTest
-    @CsvSource({"3600000, 0", "-3600000, 0", "0, 3600000", "0, -3600000"})
-    void ofTwoNodesThatHaveJustStartedTheOneCloserToTheLogIsRight(long own, long other) {
-        ownError = own;
+    @CsvSource({
+        "3600000, 0, 0",
+        "0, 3600000, 0",
+        "-3600000, 0, -60000",
+        "0, -3600000, -60000",
+        "-3600000, -7200000, -3600000"
+    })
+    void startingNodesUseTheEarliestTimeThatIsNotBeforeTheLog(long own, long other, long expected) {
+        clock = start(own);
         clock.lastLogged(now - 60_000);
-        beat(other);
+        clock.observe(2, now + other, Rank.STARTING);
 
+        assertThat(error()).isEqualTo(expected);
+    }
+
+    @Test
+    void aStartingNodeWithSessionsPrevailsOverOneWithout() {
+        clock.findSessionsWith(() -> true);
+        clock.observe(2, now - HOUR, Rank.STARTING);
+        assertThat(error()).isZero();
+
+        clock = start(-HOUR);
+        clock.observe(2, now, Rank.STARTING_WITH_SESSIONS);
         assertThat(error()).isZero();
     }
 

@@ -9,6 +9,7 @@ import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.PropertySet;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.transport.codec.decode.CodecViolation;
 import org.rmqtt.transport.codec.encode.PacketEncoder;
 import org.rmqtt.transport.codec.encode.PublishEncoder;
@@ -85,7 +86,7 @@ final class PacketWriter {
         if (publishEncoder == null) {
             publishEncoder = new PublishEncoder(version.isV5(), client);
         }
-        long now = message.properties().hasExpiry() ? System.currentTimeMillis() : 0;
+        long now = message.properties().hasExpiry() ? BrokerTime.millis() : 0;
         if (!publishEncoder.encode(message, shared, header, packetId, subscriptionIds, now, output.buffer())) {
             return false;
         }

@@ -27,6 +27,7 @@ import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.connection.RefusedClient;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.transport.connection.FlushQueues;
 import org.rmqtt.transport.quic.QuicServer;
 import org.rmqtt.transport.tls.CertificateStore;
@@ -55,7 +56,7 @@ final class Listener implements ListenerInfo {
     private final Admission admission;
     private final HandshakeLimits handshakes;
     private final RefusalLog refusals = new RefusalLog(LOG::info);
-    private final RefusalHistory history = new RefusalHistory(System::currentTimeMillis);
+    private final RefusalHistory history = new RefusalHistory(BrokerTime::millis);
     private final Duration certificateInterval;
     private final Revocations revocations;
 

@@ -31,6 +31,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.time.BrokerTime;
 
 /** The commands of scope {@code rmqtt}; each returns what is shown. On the thread of a shell, which may wait. */
 @Component(
@@ -274,7 +275,7 @@ public final class Commands {
                 retain,
                 MessageProperties.NONE,
                 new Origin(Origin.Kind.ADMIN, runtime.nodeId(), "shell", null, null),
-                System.currentTimeMillis())));
+                BrokerTime.millis())));
         return any ? "published" : "published; no matching subscribers";
     }
 

@@ -16,6 +16,7 @@ import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.config.SettingsLog;
+import org.rmqtt.api.time.BrokerTime;
 
 /** The commands for the configuration of this node and of a Raft cluster. */
 @Component(
@@ -113,7 +114,7 @@ public final class ConfigCommands {
     private TextTable history() {
         TextTable table = new TextTable("version", "time", "author", "key", "before", "after");
         for (SettingsLog.Revision revision : config.history()) {
-            Instant time = Instant.ofEpochMilli(revision.timeMillis()).truncatedTo(ChronoUnit.SECONDS);
+            Instant time = BrokerTime.toInstant(revision.timeMillis()).truncatedTo(ChronoUnit.SECONDS);
             revision.changes()
                     .forEach(change -> table.row(
                             revision.version(),

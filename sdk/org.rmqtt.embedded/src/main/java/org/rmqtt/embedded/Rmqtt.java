@@ -165,7 +165,7 @@ public final class Rmqtt implements AutoCloseable {
         try {
             wanted.plugins.forEach(broker::add);
             if (journal != null) {
-                broker.recover(journal);
+                broker.recover(journal, folder);
             }
             if (pluginHost != null) {
                 pluginHost.start(broker.services(), wanted.shipped, wanted.dataDirectory);

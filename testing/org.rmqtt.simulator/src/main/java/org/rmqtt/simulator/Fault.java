@@ -61,7 +61,7 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case ONE_WAY ->
                 oneWay(cluster.network(), node.id(), dice.pick(cluster.nodes()).id(), dice);
             case NARROW_LINK -> narrow(cluster.network(), node.id(), dice);
-            case CLOCK -> budget.jump(node, dice.pick(List.of(-600_000, -30_000, 30_000, 600_000)));
+            case CLOCK -> ClockSteps.begin(cluster, node, dice);
             case UPDATE -> once(() -> node.updatePlugin(durationMillis));
             case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis, true));
             case DETACH -> once(() -> node.stopPlugin(durationMillis, false));
@@ -119,6 +119,7 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
     private static void wipe(SimNode node) {
         node.losePower();
         node.disk().wipe();
+        node.loseClockFile();
     }
 
     private static Runnable during(Consumer<Boolean> toggle) {

@@ -13,7 +13,7 @@ import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InboxPlace;
 
-/** Keeps the faults of a run within what the cluster promises to survive: one lost disk and one wrong clock at a time. */
+/** Keeps the faults of a run within what the cluster promises to survive: one lost disk at a time. */
 final class FaultBudget {
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -23,7 +23,6 @@ final class FaultBudget {
 
     private BooleanSupplier isDiskRepaired = () -> true;
     private long lostDisk;
-    private boolean isClockWrong;
 
     FaultBudget(SimCluster cluster, Timeline timeline) {
         this.timeline = timeline;
@@ -77,7 +76,7 @@ final class FaultBudget {
 
     /** The kinds for which a node without a cluster has no remedy, given the other kinds of its run. */
     static Set<FaultKind> beyondOneNode(Collection<FaultKind> swarm) {
-        Set<FaultKind> kinds = EnumSet.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.CLOCK, FaultKind.MEMBERSHIP);
+        Set<FaultKind> kinds = EnumSet.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.MEMBERSHIP);
         if (swarm.stream()
                 .anyMatch(
                         Set.of(FaultKind.CRASH, FaultKind.POWER, FaultKind.FULL_DISK, FaultKind.FAILING_FSYNC)
@@ -121,20 +120,5 @@ final class FaultBudget {
 
     private long store(SimNode node) {
         return cluster.log().state().with(state -> state.store(node.id()));
-    }
-
-    /** Sets the clock of a node wrong unless another one is; returns what sets it right. */
-    Runnable jump(SimNode node, int millis) {
-        SimProcess process = node.process();
-        if (isClockWrong || process == null) {
-            return () -> {};
-        }
-        isClockWrong = true;
-        cluster.expectWrongClock();
-        process.setClockOffset(millis);
-        return () -> {
-            process.setClockOffset(0);
-            isClockWrong = false;
-        };
     }
 }

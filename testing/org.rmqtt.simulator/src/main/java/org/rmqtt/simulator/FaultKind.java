@@ -46,7 +46,7 @@ public enum FaultKind {
     ONE_WAY(true),
     /** One node or all nodes send with a low bandwidth. */
     NARROW_LINK(true),
-    /** The wall clock of a node jumps. */
+    /** The system clocks of one node or of all nodes step. */
     CLOCK(true),
     /** The cluster plug-in is stopped, and the node keeps its clients. They miss messages then, so runs are expected to fail. */
     DETACH(false);

@@ -39,7 +39,7 @@ final class Timeline implements FaultTimeline {
         DISK_LOSS,
         /** The simulated log has lost its proposal, so its commands wait for a timeout. */
         LOST_PROPOSAL,
-        /** Its wall clock was wrong. */
+        /** Its broker time was not the true time, because its clock had stepped between two processes. */
         WRONG_CLOCK,
         /** It has dropped and counted a queued message for lack of memory. */
         MEMORY_DROP,
@@ -114,7 +114,7 @@ final class Timeline implements FaultTimeline {
             if (cluster.log().hasUnansweredProposal(node.id(), SETTLE_MILLIS / 2)) {
                 add(Event.LOST_PROPOSAL, node.id());
             }
-            if (node.process() != null && node.process().isClockWrong()) {
+            if (node.broker() != null && node.brokerErrorMillis() != 0) {
                 add(Event.WRONG_CLOCK, node.id());
             }
             if (node.hasRunWithoutStorageSince(now() - SAMPLE_MILLIS + 1)) {

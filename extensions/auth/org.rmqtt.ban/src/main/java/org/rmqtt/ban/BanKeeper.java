@@ -48,6 +48,7 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.security.support.SlowChecks;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.support.file.ExpectedFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,12 +182,12 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
 
     @Override
     public Optional<AuthDecision.Deny> bars(ClientInfo client) {
-        return refusal(() -> table.bars(client, System.currentTimeMillis()));
+        return refusal(() -> table.bars(client, BrokerTime.millis()));
     }
 
     @Override
     public Optional<AuthDecision.Deny> barsLink(ClientInfo client) {
-        return refusal(() -> table.barsManually(client, System.currentTimeMillis()));
+        return refusal(() -> table.barsManually(client, BrokerTime.millis()));
     }
 
     private Optional<AuthDecision.Deny> refusal(BooleanSupplier isBanned) {
@@ -202,7 +203,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
 
     @Override
     public List<Ban> all() {
-        return table.inForce(System.currentTimeMillis())
+        return table.inForce(BrokerTime.millis())
                 .sorted(Comparator.comparingLong(BanRecord::stamp).reversed())
                 .map(BanRecord::ban)
                 .toList();
@@ -211,7 +212,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
     @Override
     public Optional<Ban> find(Ban.Kind kind, String value) {
         try {
-            return table.find(new Ban(kind, value, 0, ""), System.currentTimeMillis());
+            return table.find(new Ban(kind, value, 0, ""), BrokerTime.millis());
         } catch (IllegalArgumentException noBanCanHaveIt) {
             return Optional.empty();
         }
@@ -226,7 +227,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
     public CompletionStage<Boolean> lift(Ban.Kind kind, String value) {
         return CompletableFuture.completedFuture(new Ban(kind, value, 0, ""))
                 .thenComposeAsync(
-                        ended -> table.holds(ended, System.currentTimeMillis())
+                        ended -> table.holds(ended, BrokerTime.millis())
                                 ? byHand(ended).thenApply(done -> true)
                                 : CompletableFuture.completedFuture(false),
                         thread);
@@ -236,7 +237,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         if (!isRead) {
             throw new IllegalStateException(services.trouble());
         }
-        long nowMillis = System.currentTimeMillis();
+        long nowMillis = BrokerTime.millis();
         BanRecord record = table.next(ban, nowMillis);
         ClusterConfig cluster = config;
         if (cluster != null && table.shortens(ban, nowMillis) && LiftScope.requiresLog(cluster, record)) {
@@ -252,7 +253,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
 
     private CompletableFuture<Void> committed(BanRecord record) {
         takeFromPeer(List.of(record));
-        if (table.shortens(record.ban(), System.currentTimeMillis())) {
+        if (table.shortens(record.ban(), BrokerTime.millis())) {
             throw new IllegalStateException("the ban was renewed at the same time, and stays in effect");
         }
         return publish(record);
@@ -282,7 +283,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
     }
 
     private void takeProposed() {
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         List<Ban> bans = new ArrayList<>();
         proposed.drainTo(bans);
         List<BanRecord> made = new ArrayList<>();
@@ -301,7 +302,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         boolean changed = false;
         for (BanRecord record : records) {
             changed |= isRead
-                    && table.merge(record, System.currentTimeMillis())
+                    && table.merge(record, BrokerTime.millis())
                             .map(merged -> put(merged, BanTable.MAX_BYTES))
                             .orElse(false);
         }
@@ -343,7 +344,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         disconnectsAgain = isDisconnecting;
         if (!isDisconnecting) {
             isDisconnecting = true;
-            access.disconnect(client -> table.disconnects(client, System.currentTimeMillis()), BANNED.reasonString())
+            access.disconnect(client -> table.disconnects(client, BrokerTime.millis()), BANNED.reasonString())
                     .thenRunAsync(
                             () -> {
                                 isDisconnecting = false;
@@ -387,7 +388,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         if (!isRead) {
             return;
         }
-        table.sweep(System.currentTimeMillis());
+        table.sweep(BrokerTime.millis());
         if (unwritten != null) {
             write();
         }
@@ -420,6 +421,6 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
 
     @Override
     public Map<String, Long> gauges() {
-        return Map.of("bans.active", table.inForce(System.currentTimeMillis()).count());
+        return Map.of("bans.active", table.inForce(BrokerTime.millis()).count());
     }
 }

@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.time.BrokerTime;
 
 /** Publishes RMQTT's announcements of bans. Thread-safe; nothing blocks. */
 final class Announcer {
@@ -33,16 +34,19 @@ final class Announcer {
         json.addProperty("count", rule.maxCount());
         json.addProperty("window_time_secs", rule.window().toSeconds());
         json.addProperty("ban_time_secs", rule.banTime().toSeconds());
-        json.addProperty(
-                "banned_at", EventFields.time(ban.untilMillis() - rule.banTime().toMillis()));
-        json.addProperty("banned_until", EventFields.time(ban.untilMillis()));
+        json.addProperty("banned_at", time(ban.untilMillis() - rule.banTime().toMillis()));
+        json.addProperty("banned_until", time(ban.untilMillis()));
         publish(settings, "sys_topic", json);
+    }
+
+    private static String time(long brokerMillis) {
+        return EventFields.time(BrokerTime.toSystem(brokerMillis));
     }
 
     void refused(Table settings, Ban ban, ClientInfo client, long timeMillis) {
         if (settings.flag("notify_on_every_refusal")) {
             JsonObject json = attempt("refused", ban, client);
-            json.addProperty("time", EventFields.time(timeMillis));
+            json.addProperty("time", time(timeMillis));
             publish(settings, "sys_topic", json);
         }
     }
@@ -54,9 +58,9 @@ final class Announcer {
             json.addProperty("count", entry.attempts());
             json.addProperty("clientid", entry.lastClientId());
             json.addProperty("ipaddress", entry.lastAddress());
-            json.addProperty("banned_at", EventFields.time(entry.sinceMillis()));
-            json.addProperty("banned_until", EventFields.time(entry.ban().untilMillis()));
-            json.addProperty("unbanned_at", EventFields.time(System.currentTimeMillis()));
+            json.addProperty("banned_at", time(entry.sinceMillis()));
+            json.addProperty("banned_until", time(entry.ban().untilMillis()));
+            json.addProperty("unbanned_at", time(BrokerTime.millis()));
             publish(settings, "sys_topic_unban", json);
         }
     }
@@ -97,7 +101,7 @@ final class Announcer {
                 false,
                 MessageProperties.NONE.withExpiry(expiry == 0 ? MessageProperties.NO_EXPIRY : expiry),
                 new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), "system", null, null),
-                System.currentTimeMillis());
+                BrokerTime.millis());
         if (!inFlight.tryAcquire()) {
             dropped.increment();
             return;

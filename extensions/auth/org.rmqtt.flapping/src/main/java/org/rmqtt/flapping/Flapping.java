@@ -34,6 +34,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.api.time.BrokerTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,7 +118,7 @@ public final class Flapping implements Gatekeeper, BrokerListener, FlappingBans,
         if (key == null || rule.exempt().test(client)) {
             return false;
         }
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         AttemptWindows dimension = windows.computeIfAbsent(rule.kind(), kind -> new AttemptWindows());
         AttemptWindows.Verdict verdict = dimension.count(key, rule, current.maxKeys(), now);
         if (verdict == AttemptWindows.Verdict.LIMIT_REACHED) {

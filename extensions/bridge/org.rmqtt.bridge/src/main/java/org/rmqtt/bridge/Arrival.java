@@ -19,6 +19,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.expression.Variables;
 
 /** A message of another system while its headers are read. A header that makes no sense is left out; the message is not. */
@@ -154,7 +155,7 @@ public final class Arrival {
                 retain,
                 getsExpiry ? its.withExpiry(expirySeconds) : its,
                 from,
-                System.currentTimeMillis());
+                BrokerTime.millis());
     }
 
     /** The same for all entries: the remote topic, and the QoS and RETAIN flag of the first local message. */

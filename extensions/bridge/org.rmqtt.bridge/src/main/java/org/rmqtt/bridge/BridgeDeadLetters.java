@@ -12,6 +12,7 @@ import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.time.BrokerTime;
 
 /** Connects a bridge to its {@link DeadLetterStore}, whose steps run on the bridge's thread. */
 final class BridgeDeadLetters implements DeadLetterStore.Owner {
@@ -43,7 +44,7 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
                 settings.size("dead_letters.max_size"),
                 maxAge,
                 onEveryNode);
-        this.store = new DeadLetterStore<>(this, System::currentTimeMillis, maxAge, reader -> site.runtime()
+        this.store = new DeadLetterStore<>(this, BrokerTime::millis, maxAge, reader -> site.runtime()
                 .feed(feed, batch -> reader.accept(DeadLetterStore.leasesOf(batch))));
     }
 

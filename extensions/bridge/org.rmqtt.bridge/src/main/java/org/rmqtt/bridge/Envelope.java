@@ -9,6 +9,7 @@ import java.nio.charset.CharacterCodingException;
 import java.util.Base64;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.time.BrokerTime;
 
 /** A message as one object of JSON. */
 final class Envelope {
@@ -21,7 +22,7 @@ final class Envelope {
         json.addProperty("topic", parcel.topic());
         json.addProperty("qos", message.qos().value());
         json.addProperty("retain", message.retain());
-        json.addProperty("ts", message.createdMillis());
+        json.addProperty("ts", BrokerTime.toSystem(message.createdMillis()));
         json.addProperty("node", message.origin().nodeId());
         json.addProperty("clientid", message.origin().clientId());
         json.addProperty("username", message.origin().username());

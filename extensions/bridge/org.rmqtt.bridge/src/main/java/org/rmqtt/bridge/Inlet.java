@@ -19,6 +19,7 @@ import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.time.BrokerTime;
 
 /** What one connection of a link says to the broker: messages, and that it has failed. Thread-safe. */
 public final class Inlet {
@@ -242,7 +243,7 @@ public final class Inlet {
     }
 
     private CompletableFuture<Void> append(Feed feed, Rejection letter) {
-        return submit(to -> to.append(feed, letter.encode(site.runtime().nodeId(), System.currentTimeMillis())));
+        return submit(to -> to.append(feed, letter.encode(site.runtime().nodeId(), BrokerTime.millis())));
     }
 
     private CompletableFuture<Void> publish(Message message, Duration delay) {

@@ -17,6 +17,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.settings.Placeholders;
 
 /** What goes with a message of one entry as headers, properties or labels, by RMQTT's names. Immutable. */
@@ -104,9 +105,7 @@ public final class Labels {
         give("payload_format_indicator", properties.payloadIsUtf8() ? "1" : null, taker);
         give(
                 "message_expiry_interval",
-                properties.hasExpiry()
-                        ? Long.toString(message.remainingExpirySeconds(System.currentTimeMillis()))
-                        : null,
+                properties.hasExpiry() ? Long.toString(message.remainingExpirySeconds(BrokerTime.millis())) : null,
                 taker);
     }
 

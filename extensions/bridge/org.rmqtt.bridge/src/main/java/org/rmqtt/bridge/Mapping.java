@@ -2,7 +2,6 @@ package org.rmqtt.bridge;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.expression.Expression;
 import org.rmqtt.expression.Values;
 import org.rmqtt.expression.Variables;
@@ -87,7 +87,7 @@ public final class Mapping {
             case "username" -> Objects.requireNonNullElse(message.origin().username(), "");
             case "qos" -> Long.valueOf(message.qos().value());
             case "retain" -> message.retain();
-            case "timestamp" -> Instant.ofEpochMilli(message.createdMillis());
+            case "timestamp" -> BrokerTime.toInstant(message.createdMillis());
             case "properties" -> properties(message);
             default -> null;
         });

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.time.BrokerTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,12 +52,12 @@ final class Meters {
 
     /** A message that the broker got at that time has been acknowledged. */
     synchronized void waited(long sinceMillis) {
-        waitedMillis += Math.max(0, System.currentTimeMillis() - sinceMillis);
+        waitedMillis += Math.max(0, BrokerTime.millis() - sinceMillis);
         waits++;
     }
 
     void trouble(String words) {
-        last = new Trouble(words, System.currentTimeMillis());
+        last = new Trouble(words, BrokerTime.millis());
     }
 
     Trouble lastTrouble() {
@@ -126,7 +127,7 @@ final class Meters {
         all.put("queue_bytes", queue.bytes());
         all.put(
                 "queue_age_seconds",
-                queue.oldestMillis() == 0 ? 0 : Math.max(0, System.currentTimeMillis() - queue.oldestMillis()) / 1000);
+                queue.oldestMillis() == 0 ? 0 : Math.max(0, BrokerTime.millis() - queue.oldestMillis()) / 1000);
         all.put("dead_letters", deadLetters);
         all.put("messages_per_second", rate);
         all.put("latency_millis", latencyMillis);

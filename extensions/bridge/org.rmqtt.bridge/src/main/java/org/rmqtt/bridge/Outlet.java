@@ -17,6 +17,7 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.retry.FailurePolicy.Verdict;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Parcel.Stage;
 
 /**
@@ -206,7 +207,7 @@ final class Outlet {
             stallNanos = now + PATIENCE_NANOS;
         }
         decide(link, now);
-        long nowMillis = System.currentTimeMillis();
+        long nowMillis = BrokerTime.millis();
         Inlet inlet = site.inlet();
         while (!unsent.isEmpty()
                 && !inlet.hasFailed()

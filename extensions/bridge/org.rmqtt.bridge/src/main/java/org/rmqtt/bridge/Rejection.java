@@ -8,6 +8,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.time.BrokerTime;
 
 /**
  * A dead letter, and its stored form: a message with the same payload, whose first four user properties hold everything else. That form is
@@ -99,7 +100,7 @@ record Rejection(Message message, boolean isIncoming, int entry, String localTop
                 false,
                 with(message.properties(), MessageProperties.NO_EXPIRY, users),
                 with(message.origin(), Origin.Kind.SYSTEM, node),
-                System.currentTimeMillis());
+                BrokerTime.millis());
     }
 
     private static MessageProperties with(MessageProperties had, long expirySeconds, List<UserProperty> users) {

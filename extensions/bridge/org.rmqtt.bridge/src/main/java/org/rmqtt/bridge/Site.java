@@ -24,6 +24,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.bridge.settings.ServerUrl;
@@ -276,7 +277,7 @@ public final class Site {
         }
         Origin origin = new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), name(), null, null);
         runtime.publish(trail.mark(new Message(
-                topic, payload, QoS.AT_LEAST_ONCE, true, MessageProperties.NONE, origin, System.currentTimeMillis())));
+                topic, payload, QoS.AT_LEAST_ONCE, true, MessageProperties.NONE, origin, BrokerTime.millis())));
     }
 
     /** The broker's retained message of a topic. */

@@ -16,6 +16,7 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.link.LinkQueues;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Words;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +100,7 @@ final class AcceptedLink implements BridgeControl {
 
     private synchronized void sample(Optional<LinkQueues.Status> status, Optional<ClientView> session) {
         State before = state;
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         Feed.Queue next = status.flatMap(LinkQueues.Status::queue).orElse(Feed.Queue.NONE);
         // the count of a queue begins anew when it returns to this node
         dropped += Math.max(0, next.dropped() - queue.dropped());
@@ -174,7 +175,7 @@ final class AcceptedLink implements BridgeControl {
     }
 
     static Map<String, Long> gauges(Feed.Queue queue) {
-        long ageMillis = queue.oldestMillis() == 0 ? 0 : System.currentTimeMillis() - queue.oldestMillis();
+        long ageMillis = queue.oldestMillis() == 0 ? 0 : BrokerTime.millis() - queue.oldestMillis();
         Map<String, Long> gauges = new LinkedHashMap<>();
         gauges.put("queue_messages", queue.messages());
         gauges.put("queue_bytes", queue.bytes());

@@ -20,6 +20,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.time.BrokerTime;
 
 /** Announces this side's interest on one control connection. Confined to the plug-in's thread. */
 final class Announcer {
@@ -132,7 +133,7 @@ final class Announcer {
                                 false,
                                 MessageProperties.NONE,
                                 origin,
-                                System.currentTimeMillis()));
+                                BrokerTime.millis()));
     }
 
     /** Call it once a second. */

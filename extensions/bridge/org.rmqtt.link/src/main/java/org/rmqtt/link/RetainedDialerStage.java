@@ -168,8 +168,8 @@ final class RetainedDialerStage implements DialerStage {
             return message;
         }
         return message.retain() || Repairs.isRepair(message)
-                ? Stamps.outgoing(message, state, state.clockCorrectionMillis(), offset())
-                : Stamps.outgoing(message, state, 0, 0);
+                ? Stamps.outgoing(message, state, offset())
+                : Stamps.outgoing(message, state, 0);
     }
 
     @Override

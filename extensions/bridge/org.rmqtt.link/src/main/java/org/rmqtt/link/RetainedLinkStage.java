@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.link.retained.Comparison;
 import org.rmqtt.link.retained.ComparisonTask;
 import org.rmqtt.link.retained.Frame;
@@ -95,7 +96,7 @@ final class RetainedLinkStage implements LinkStage {
                                 false,
                                 MessageProperties.NONE,
                                 origin,
-                                System.currentTimeMillis()));
+                                BrokerTime.millis()));
     }
 
     @Override
@@ -145,9 +146,7 @@ final class RetainedLinkStage implements LinkStage {
         if ((isRepair || message.retain()) && !task.comparison().sends(message, mount(message.topic()))) {
             return replace(message, Stamps.voided(message));
         }
-        // the core shows the machine's time only in a message that expires
-        long correction = message.properties().hasExpiry() ? state.clockCorrectionMillis() : 0;
-        return replace(message, Stamps.outgoing(message, state, correction, 0));
+        return replace(message, Stamps.outgoing(message, state, 0));
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -21,6 +21,7 @@ import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.queue.QueueControl;
+import org.rmqtt.api.time.BrokerTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,7 @@ public final class QueuePlugin implements Readiness, PluginFigures {
     @Activate
     public QueuePlugin(@Reference BrokerRuntime runtime, BundleContext context, Map<String, Object> properties) {
         queues = new Queues(
-                runtime, System::currentTimeMillis, ThreadLocalRandom.current().nextLong());
+                runtime, BrokerTime::millis, ThreadLocalRandom.current().nextLong());
         modified(properties);
         registration = context.registerService(
                 new String[] {QueueControl.class.getName(), FilterInterceptor.class.getName()},

@@ -3,7 +3,6 @@ package org.rmqtt.acme;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +30,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.api.time.BrokerTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,7 +75,12 @@ public final class AcmePlugin implements AlarmSource {
         store = new StateStore(Path.of(context.getProperty("rmqtt.data.dir")));
         peers = new PeerExchange(runtime.nodeId(), store);
         renewer = new Renewer(
-                runtime.nodeId(), store, peers, new AcmeClient(files), this::isClustered, InstantSource.system());
+                runtime.nodeId(),
+                store,
+                peers,
+                new AcmeClient(files),
+                this::isClustered,
+                () -> Instant.ofEpochMilli(BrokerTime.millis()));
         server = new ChallengeServer(store);
         var unused = thread.scheduleWithFixedDelay(this::tick, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
     }

@@ -4,6 +4,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import org.rmqtt.api.time.BrokerTime;
 
 /** When to order. It depends only on the shared state, so all nodes agree. */
 final class RenewalSchedule {
@@ -16,6 +17,7 @@ final class RenewalSchedule {
     /** The period in which the CA suggests to renew a certificate (RFC 9773). */
     record Window(Instant start, Instant end) {}
 
+    /** The result and the times in the state are broker time. The dates of the CA follow the system clock. */
     static Instant nextOrder(AcmeState state, AcmeSettings settings, Optional<Window> suggested) {
         AcmeState.Attempts attempts = state.attemptsFor(settings);
         if (attempts.count() > 0) {
@@ -33,7 +35,7 @@ final class RenewalSchedule {
         long wanted = suggested.map(window -> pick(window, certificate)).orElse(end - lifetime / 3);
         // a wrong clock or a wrong window must not cause one order after another
         long earliest = state.version().issuedMillis() + Math.min(lifetime / 3, MIN_AGE_MILLIS);
-        return Instant.ofEpochMilli(Math.max(earliest, Math.min(wanted, end - lifetime / 10)));
+        return Instant.ofEpochMilli(Math.max(earliest, BrokerTime.fromSystem(Math.min(wanted, end - lifetime / 10))));
     }
 
     /** The serial number is random, and is the same after a restart. */

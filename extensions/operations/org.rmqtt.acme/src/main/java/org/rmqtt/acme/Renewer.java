@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.acme.PeerExchange.Role;
+import org.rmqtt.api.time.BrokerTime;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ final class Renewer {
     void run(AcmeSettings settings, boolean canOrder) throws IOException, InterruptedException {
         Instant now = clock.instant();
         if (now.isBefore(lastRun)) {
-            // the system clock was set back
+            // the node has adopted the earlier time of its cluster
             minorityWaitEnd = Instant.MAX;
             nextAdvice = Instant.MIN;
         }
@@ -82,7 +83,7 @@ final class Renewer {
             minorityWaitEnd = clock.instant().plus(MINORITY_WAIT);
             LOG.info(
                     "Waiting until {} for a majority of nodes with the same ACME settings before ordering a certificate",
-                    minorityWaitEnd);
+                    BrokerTime.toInstant(minorityWaitEnd.toEpochMilli()));
         }
     }
 
@@ -113,6 +114,7 @@ final class Renewer {
             Authority.Advice advice = authority.advice(settings, state);
             window = advice.window();
             advice.retryAfter()
+                    .map(time -> Instant.ofEpochMilli(BrokerTime.fromSystem(time.toEpochMilli())))
                     .filter(nextAdvice::isAfter)
                     .ifPresent(time -> nextAdvice = time.plus(MIN_ADVICE_INTERVAL));
             if (nextAdvice.isBefore(now)) {
@@ -136,7 +138,9 @@ final class Renewer {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            long retryAfter = e instanceof Authority.RetryLaterException later ? later.retryAfter.toEpochMilli() : 0;
+            long retryAfter = e instanceof Authority.RetryLaterException later
+                    ? BrokerTime.fromSystem(later.retryAfter.toEpochMilli())
+                    : 0;
             store.merge(state.withFailure(describe(e), retryAfter, clock.millis()));
             failure(settings, clamped(store.get())).ifPresent(text -> LOG.error("{}", text));
         }
@@ -150,7 +154,8 @@ final class Renewer {
                 .filter(error -> !error.isEmpty())
                 .map(error -> "Failed to obtain a certificate for " + settings.request() + ": " + error
                         + "; the previous certificate stays active, and the next attempt is at "
-                        + RenewalSchedule.nextOrder(state, settings, Optional.empty()));
+                        + BrokerTime.toInstant(RenewalSchedule.nextOrder(state, settings, Optional.empty())
+                                .toEpochMilli()));
     }
 
     /** acme4j reports any I/O error as "Network error", with the reason as its cause. */

@@ -5,7 +5,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -20,17 +19,13 @@ import org.slf4j.LoggerFactory;
 /** Retained messages as they go between nodes. Any thread. */
 public final class RetainedCopies {
     private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.peer.RetainedCopies");
-    private static final long MAX_AHEAD_MILLIS = 60_000;
-    private static final int COUNTER_BITS = 16;
 
-    private final Environment env;
     private final RetainedMessages retained;
     private final Counters counters;
     private final AtomicLong deferred = new AtomicLong();
 
     /** Those of this node. */
-    public RetainedCopies(Environment env, RetainedMessages retained, Counters counters) {
-        this.env = env;
+    public RetainedCopies(RetainedMessages retained, Counters counters) {
         this.retained = retained;
         this.counters = counters;
     }
@@ -41,17 +36,16 @@ public final class RetainedCopies {
         return copy == null ? null : encode(copy);
     }
 
-    /** Whether this node wants the message of an offer. One from the future is wanted, so that {@link #merge} reports it. */
+    /** Whether this node wants the message of an offer. */
     public boolean wants(RetainedOfferProto offer) {
-        return isTooFarAhead(offer.getVersionTime())
-                || retained.replica()
-                        .wants(new RetainedReplica.Offer(
-                                offer.getTopic(),
-                                offer.getVersionTime(),
-                                offer.getVersionNode(),
-                                offer.getNumber(),
-                                offer.getCreatedMillis(),
-                                offer.getWeight()));
+        return retained.replica()
+                .wants(new RetainedReplica.Offer(
+                        offer.getTopic(),
+                        offer.getVersionTime(),
+                        offer.getVersionNode(),
+                        offer.getNumber(),
+                        offer.getCreatedMillis(),
+                        offer.getWeight()));
     }
 
     /** An offer for other nodes. */
@@ -64,10 +58,6 @@ public final class RetainedCopies {
                 .setCreatedMillis(offer.createdMillis())
                 .setWeight(offer.weight())
                 .build();
-    }
-
-    private boolean isTooFarAhead(long versionTime) {
-        return (versionTime >>> COUNTER_BITS) > env.currentTimeMillis() + MAX_AHEAD_MILLIS;
     }
 
     /** A topic for other nodes. */
@@ -93,15 +83,6 @@ public final class RetainedCopies {
 
     /** Takes in a change of another node; {@code taken} gets its message if that is retained from now on. */
     public void merge(RetainedProto proto, Consumer<Message> taken) {
-        if (isTooFarAhead(proto.getVersionTime())) {
-            counters.add(Counter.RETAINED_TOO_FAR_AHEAD);
-            deferred.incrementAndGet();
-            LOG.warn(
-                    "Rejected the retained message for {} from node {}: that node's clock is more than a minute ahead",
-                    proto.getTopic(),
-                    proto.getVersionNode());
-            return;
-        }
         try {
             Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
             Copy copy = new Copy(

@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.Bundle;
+import org.rmqtt.api.time.BrokerTime;
 
 /** One start or stop of a bundle. It runs plug-in code, which may block for good. Thread-safe. */
 public final class LifecycleCall {
@@ -33,7 +34,7 @@ public final class LifecycleCall {
     /** Whether someone else makes the call, such as the web console or the framework's shutdown. */
     final boolean isExternal;
 
-    final long beganMillis = System.currentTimeMillis();
+    final long beganMillis = BrokerTime.millis();
 
     /** Completes with the failure, if there is one. */
     final CompletableFuture<Optional<PluginStatus>> result = new CompletableFuture<>();

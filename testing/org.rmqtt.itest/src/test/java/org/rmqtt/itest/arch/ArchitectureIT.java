@@ -145,6 +145,29 @@ class ArchitectureIT {
                 .check(ALL);
     }
 
+    /** These compute ages and expiries, which a step of the system clock must not change. */
+    @Test
+    void pluginsComputeDurationsFromTheBrokerTime() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "org.rmqtt.ban..",
+                        "org.rmqtt.flapping..",
+                        "org.rmqtt.bridge",
+                        "org.rmqtt.bridge.mqtt..",
+                        "org.rmqtt.link..",
+                        "org.rmqtt.queue..",
+                        "org.rmqtt.message.storage..",
+                        "org.rmqtt.http.api.login..",
+                        "org.rmqtt.transport..")
+                .should()
+                .accessTargetWhere(describe(
+                        "it reads the system clock instead of BrokerTime",
+                        access -> access.getTargetOwner().isEquivalentTo(System.class)
+                                && access.getName().equals("currentTimeMillis")))
+                .check(ALL);
+    }
+
     @Test
     void theRuleAgainstBypassingTheEnvironmentFindsEachKind() {
         JavaClass sample = new ClassFileImporter().importClass(Nondeterministic.class);

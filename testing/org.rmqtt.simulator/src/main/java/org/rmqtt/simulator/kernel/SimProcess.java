@@ -17,7 +17,7 @@ import org.rmqtt.core.env.Environment;
 /** One process: its clocks, its randomness, its threads and its session loops. It can be paused and killed. */
 public final class SimProcess implements Environment, SessionLoops {
     /** The wall clock at the start of every run. */
-    private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+    public static final long EPOCH_MILLIS = 1_800_000_000_000L;
 
     private static final long HEAP_BYTES = 512L << 20;
 
@@ -31,6 +31,7 @@ public final class SimProcess implements Environment, SessionLoops {
     private final SimExecutor timer;
     private IntUnaryOperator batchLimits = IntUnaryOperator.identity();
     private long clockOffsetMillis;
+    private long suspendedMillis;
     private boolean isPaused;
     private boolean isAlive = true;
 
@@ -109,11 +110,6 @@ public final class SimProcess implements Environment, SessionLoops {
         return threads.stream().anyMatch(SimExecutor::isStalled);
     }
 
-    /** Whether its wall clock differs from the true time. */
-    public boolean isClockWrong() {
-        return clockOffsetMillis != 0;
-    }
-
     /** Unwinds the calling thread of this process if the process has been killed. */
     public void unwindIfKilled() {
         if (!isAlive) {
@@ -136,6 +132,17 @@ public final class SimProcess implements Environment, SessionLoops {
     /** Sets how far its wall clock is ahead of the true time. */
     public void setClockOffset(long millis) {
         clockOffsetMillis = millis;
+    }
+
+    /** The same by a suspend of the machine: the time really passes for the process. */
+    public void suspendUntilOffset(long millis) {
+        suspendedMillis += millis - clockOffsetMillis;
+        clockOffsetMillis = millis;
+    }
+
+    /** For how long the machine has been suspended. */
+    public long suspendedMillis() {
+        return suspendedMillis;
     }
 
     /** Sets what {@link #batchLimit} returns. */

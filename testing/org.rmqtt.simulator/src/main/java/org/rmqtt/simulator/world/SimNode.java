@@ -12,8 +12,11 @@ import java.util.function.Supplier;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.time.SteadyClock;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.cluster.LevelStore;
+import org.rmqtt.core.env.ClockCheckpoint;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.recovery.JournalSupervisor;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.simulator.kernel.Dice;
@@ -43,6 +46,12 @@ public final class SimNode {
     /** When the node last had its storage plug-in unloaded, in milliseconds; -1 if it never had. */
     private long lastWithoutStorage = -1;
 
+    /** How far the machine's clock is ahead of the true time. */
+    private long clockErrorMillis;
+
+    /** The content of the file {@code clock}; null if there is none. */
+    private ClockCheckpoint checkpoint;
+
     /** Null while no process runs. */
     private Life life;
 
@@ -55,6 +64,7 @@ public final class SimNode {
         final SimExecutor framework = process.newThread("framework");
 
         final List<SimConnection> connections = new ArrayList<>();
+        ClusterClock clock;
         Broker broker;
         JournalSupervisor storage;
         Journal journal;
@@ -70,7 +80,11 @@ public final class SimNode {
         void boot(boolean isStandalone) {
             long salt = dice.next();
             process.setBatchLimits(standard -> cluster.settings().limits().batchLimit(standard, salt));
-            broker = new Broker(process, id, process, new TopicTrees());
+            clock = new ClusterClock(
+                    process, new SteadyClock(process::currentTimeMillis, process::nanoTime, process::suspendedMillis));
+            Optional.ofNullable(checkpoint).ifPresent(clock::restore);
+            broker = new Broker(clock, id, process, new TopicTrees());
+            broker.persistClockTo(latest -> checkpoint = latest);
             broker.memory().setLimit(cluster.settings().memoryBytes());
             broker.connectionNumbers().restore(connectionNumberLimit, limit -> connectionNumberLimit = limit);
             cluster.onNewBroker(SimNode.this);
@@ -246,6 +260,47 @@ public final class SimNode {
         finalizeAfter = delay;
     }
 
+    /** How far the machine's clock is ahead of the true time. */
+    public long clockErrorMillis() {
+        return clockErrorMillis;
+    }
+
+    /** Steps the machine's clock. A running broker persists its new offset at once, and not only within a second. */
+    public void stepClock(long millis) {
+        clockErrorMillis += millis;
+        if (life != null) {
+            life.process.setClockOffset(clockErrorMillis);
+        }
+        if (broker() != null) {
+            checkpoint = life.clock.checkpoint();
+        }
+    }
+
+    /** How far the time of the current broker is ahead of the true time. */
+    public long brokerErrorMillis() {
+        return brokerMillis() - trueMillis();
+    }
+
+    /** Whether the broker's time is ahead of the true time, or would be if a process started now. */
+    public boolean isAhead() {
+        long offset = checkpoint == null ? 0 : checkpoint.offsetAt(trueMillis() + clockErrorMillis);
+        return clockErrorMillis + offset > 0 || (broker() != null && brokerErrorMillis() > 0);
+    }
+
+    private long trueMillis() {
+        return SimProcess.EPOCH_MILLIS + cluster.scheduler().millis();
+    }
+
+    /** The file {@code clock} is lost with the disk. */
+    public void loseClockFile() {
+        checkpoint = null;
+    }
+
+    /** The time of the current broker. */
+    public long brokerMillis() {
+        return life.clock.currentTimeMillis();
+    }
+
     /** The disk. */
     public SimDisk disk() {
         return disk;
@@ -320,6 +375,7 @@ public final class SimNode {
         if (life == null) {
             Life next = new Life();
             life = next;
+            next.process.setClockOffset(clockErrorMillis);
             next.framework.execute(() -> next.boot(isStandalone));
         }
     }

@@ -26,7 +26,7 @@ public final class SimQueues {
     private void open(SimNode node) {
         if (on(node).isEmpty() && node.broker() != null) {
             SimProcess process = node.process();
-            Queues queues = new Queues(node.broker().runtime(), process::currentTimeMillis, process.randomLong());
+            Queues queues = new Queues(node.broker().runtime(), node::brokerMillis, process.randomLong());
             running.put(node.id(), new Running(process, queues));
             queues.configure(properties);
         }

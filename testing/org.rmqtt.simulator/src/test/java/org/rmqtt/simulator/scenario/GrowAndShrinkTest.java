@@ -63,7 +63,7 @@ class GrowAndShrinkTest extends ClusterScenario {
         cluster.nodes().stream()
                 .map(SimNode::process)
                 .filter(Objects::nonNull)
-                .forEach(process -> process.setClockOffset(elapsedMillis));
+                .forEach(process -> process.suspendUntilOffset(elapsedMillis));
     }
 
     /** Nodes 2 and 3 have been a cluster for a while when node 1 starts with the plug-in. */

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Mapping;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.settings.Placeholders;
@@ -41,7 +42,7 @@ final class LineProtocol {
         List<Map<String, Object>> points = parcel.rows();
         String measurement = measurements.fill(parcel::value);
         long nanosPerMessage = !hasItems ? 1 : points.size() <= 1000 ? 1000 : 10_000;
-        Instant received = Instant.ofEpochMilli(parcel.message().createdMillis())
+        Instant received = BrokerTime.toInstant(parcel.message().createdMillis())
                 .plusNanos(
                         Math.floorMod(parcel.message().number(), NANOS_PER_MILLI / nanosPerMessage) * nanosPerMessage);
         if (!hasItems) {

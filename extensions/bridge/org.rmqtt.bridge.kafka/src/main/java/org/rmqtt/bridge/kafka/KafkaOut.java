@@ -13,6 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.MissingDestinations;
@@ -97,7 +98,10 @@ final class KafkaOut implements Link {
         Headers headers = record.headers();
         entry.labels.of(parcel, (name, value) -> headers.add(name, value.getBytes(UTF_8)));
         if (entry.withTimes) {
-            headers.add("ts", Long.toString(parcel.message().createdMillis()).getBytes(UTF_8));
+            headers.add(
+                    "ts",
+                    Long.toString(BrokerTime.toSystem(parcel.message().createdMillis()))
+                            .getBytes(UTF_8));
             headers.add("time", Long.toString(System.currentTimeMillis()).getBytes(UTF_8));
         }
         sender.send(

@@ -9,6 +9,7 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Trail;
 
@@ -72,7 +73,7 @@ final class PublishWriter {
         }
         if (its.hasExpiry()) {
             properties.writeByte(MqttProperties.PUBLICATION_EXPIRY_INTERVAL).writeInt((int)
-                    message.remainingExpirySeconds(System.currentTimeMillis()));
+                    message.remainingExpirySeconds(BrokerTime.millis()));
         }
         if (parcel.contentType() != null) {
             texts(MqttProperties.CONTENT_TYPE, parcel.contentType());

@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
@@ -76,7 +77,7 @@ final class TwoWayRetained {
     /** Call it before each connect, while the queue is paused. */
     synchronized void begin() {
         Feed.Queue queue = site.queue();
-        startMillis = System.currentTimeMillis();
+        startMillis = BrokerTime.millis();
         // the view of the queue lags
         queuedSinceMillis = queue.messages() == 0 ? startMillis - QUIET_MILLIS : queue.oldestMillis();
         isSyncing = !filters.isEmpty();
@@ -89,7 +90,7 @@ final class TwoWayRetained {
 
     /** The subscriptions are acknowledged. */
     synchronized void connected() {
-        lastNewMillis = System.currentTimeMillis();
+        lastNewMillis = BrokerTime.millis();
         downloadMillis = lastNewMillis;
         quietMillis = QUIET_MILLIS + lastNewMillis - startMillis;
     }
@@ -107,7 +108,7 @@ final class TwoWayRetained {
         }
         if (!seen.get(bit(topic))) {
             seen.set(bit(topic));
-            lastNewMillis = System.currentTimeMillis();
+            lastNewMillis = BrokerTime.millis();
         }
         Optional<Message> local = site.retained(topic);
         long changeMillis = Math.max(
@@ -198,7 +199,7 @@ final class TwoWayRetained {
         if (endMillis != Long.MAX_VALUE || filters.isEmpty()) {
             return;
         }
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         downloadMillis = isDownloading ? now : downloadMillis;
         fetchMillis = isFetching ? now : fetchMillis;
         lastNewMillis = isDownloading || site.inlet().isBusy() ? now : lastNewMillis;

@@ -20,6 +20,7 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.ProducerAccessMode;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
@@ -120,7 +121,7 @@ final class PulsarOut extends PulsarLink {
                         .replaceAll("-"))));
         TypedMessageBuilder<byte[]> message = producer.newMessage()
                 .value(parcel.payload())
-                .eventTime(parcel.message().createdMillis());
+                .eventTime(BrokerTime.toSystem(parcel.message().createdMillis()));
         entry.labels.of(parcel, message::property);
         if (entry.key != null) {
             message.key(entry.key.fill(parcel::value));

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.UnavailableException;
@@ -83,7 +84,8 @@ final class BatchWriter {
     /** A queue is not in the order of its times, so the first new record has to know the time of the one before. */
     private boolean isWritten(Parcel parcel) throws IOException, InterruptedException {
         if (tail != null && !tail.ids().contains(parcel.id())) {
-            EntryTail found = EntryTail.read(link, path, 1000 * parcel.message().createdMillis());
+            EntryTail found = EntryTail.read(
+                    link, path, 1000 * BrokerTime.toSystem(parcel.message().createdMillis()));
             lastMicros = Math.max(lastMicros, found.lastMicros());
             tail = found.ids().contains(parcel.id()) ? found : null;
         }
@@ -109,7 +111,7 @@ final class BatchWriter {
                     lastMicros + 1,
                     item.parcel.note() instanceof Long tried
                             ? tried
-                            : 1000 * item.parcel.message().createdMillis());
+                            : 1000 * BrokerTime.toSystem(item.parcel.message().createdMillis()));
             item.parcel.note(lastMicros);
             request.header(EntryTail.TIME + lastMicros, item.header);
             body.writeBytes(item.payload);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.expression.Values;
 
@@ -98,7 +99,7 @@ final class TargetTable {
 
     /** The rows of a message: at least one. */
     List<Row> rows(Parcel parcel) {
-        Instant received = Instant.ofEpochMilli(parcel.message().createdMillis());
+        Instant received = BrokerTime.toInstant(parcel.message().createdMillis());
         if (resultKeys.isEmpty()) {
             return List.of(new Row(defaultValues(parcel.message()), received));
         }
@@ -112,7 +113,7 @@ final class TargetTable {
                 .filter(decoded -> decoded.indexOf(0) < 0)
                 .orElse(null);
         return Arrays.asList(
-                Instant.ofEpochMilli(message.createdMillis()),
+                BrokerTime.toInstant(message.createdMillis()),
                 message.topic(),
                 message.origin().clientId(),
                 text,

@@ -18,15 +18,14 @@ public final class Stamps {
     /**
      * A message for a side that reads stamps.
      *
-     * @param correctionMillis what to add to its creation time, to get that of {@link RetainedState#nowMillis}
-     * @param offsetMillis how far the accepting side's clock is ahead of that
+     * @param offsetMillis how far the accepting side's clock is ahead of {@link RetainedState#nowMillis}
      */
-    public static Message outgoing(Message message, RetainedState state, long correctionMillis, long offsetMillis) {
+    public static Message outgoing(Message message, RetainedState state, long offsetMillis) {
         WriteStamp stamp;
         if (Repairs.isRepair(message)) {
             stamp = Repairs.stampOf(message);
         } else if (message.retain()) {
-            stamp = new WriteStamp(Kind.LIVE, message.qos(), message.createdMillis() + correctionMillis);
+            stamp = new WriteStamp(Kind.LIVE, message.qos(), message.createdMillis());
         } else {
             return escaped(message);
         }

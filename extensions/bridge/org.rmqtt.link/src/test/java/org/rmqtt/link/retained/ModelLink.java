@@ -105,7 +105,7 @@ final class ModelLink {
             for (int i = 0; i < maxMessages && !queue.isEmpty(); i++) {
                 Message head = queue.remove();
                 if (comparison.sends(head, head.topic())) {
-                    inFlight.add(Stamps.outgoing(head, broker, 0, offset()));
+                    inFlight.add(Stamps.outgoing(head, broker, offset()));
                 }
             }
             comparison.step(nanos);

@@ -49,9 +49,9 @@ class RetainedFormatTest {
         sample.add("origin of a queued repair", repair.origin().toString());
         Message gone = Repairs.empty("a/b", WriteStamp.Kind.GONE, 0, 1, 1_000_000);
         for (Message sent : List.of(
-                Stamps.outgoing(original, site, 0, 5),
-                Stamps.outgoing(repair, site, 0, 5),
-                Stamps.outgoing(gone, site, 0, 0),
+                Stamps.outgoing(original, site, 5),
+                Stamps.outgoing(repair, site, 5),
+                Stamps.outgoing(gone, site, 0),
                 Stamps.voided(repair))) {
             sample.add("properties", sent.properties().userProperties().toString());
         }
@@ -75,11 +75,11 @@ class RetainedFormatTest {
         MessageProperties own = new MessageProperties(
                 false, -1, null, null, null, List.of(new UserProperty(WriteStamp.PROPERTY, "G10")));
         Message event = new Message("t", new byte[1], QoS.AT_MOST_ONCE, false, own, ModelSite.CLIENT, 5);
-        assertThat(Stamps.incoming(Stamps.outgoing(event, site, 0, 0), 0)).isEqualTo(event);
+        assertThat(Stamps.incoming(Stamps.outgoing(event, site, 0), 0)).isEqualTo(event);
 
         Message state = new Message("t", new byte[1], QoS.AT_MOST_ONCE, true, own, ModelSite.CLIENT, 5);
         for (Message arrived :
-                List.of(Stamps.incoming(Stamps.outgoing(state, site, 0, 0), 0), Stamps.incomingUnstamped(state))) {
+                List.of(Stamps.incoming(Stamps.outgoing(state, site, 0), 0), Stamps.incomingUnstamped(state))) {
             assertThat(WriteStamp.of(arrived).orElseThrow().isRepair()).isFalse();
             assertThat(WriteStamp.removeFrom(arrived)).isEqualTo(state);
         }

@@ -73,6 +73,7 @@ import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.queue.QueueControl;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.deploy.JarEndpoints;
 import org.rmqtt.http.api.endpoints.AccessEndpoints;
 import org.rmqtt.http.api.endpoints.BackupArchive;
@@ -265,7 +266,7 @@ public final class HttpApi implements ConfigurationListener {
         this.configurations = configurations;
         settings = ApiSettings.of(properties);
         Path data = Path.of(context.getProperty("rmqtt.data.dir"));
-        tokens = new Tokens(data.resolve("http-api-tokens"), settings.token(), System::currentTimeMillis);
+        tokens = new Tokens(data.resolve("http-api-tokens"), settings.token(), BrokerTime::millis);
         guarded = new GuardedServices(runtime.pluginMonitor());
         jvm = new JvmFigures();
         figures = new NodeFigures(runtime, () -> guarded.figures(figuresOfPlugins), jvm);
@@ -411,7 +412,7 @@ public final class HttpApi implements ConfigurationListener {
         ProcessWatch process = new ProcessWatch();
         QueueWatch backlogs = new QueueWatch();
         DropWatch drops = new DropWatch(
-                System.currentTimeMillis(),
+                BrokerTime.millis(),
                 runtime.counters(),
                 since -> NodeWatch.soon(runtime.drops(since, DropWatch.CANDIDATES), List.of()));
         return () -> {
@@ -425,7 +426,7 @@ public final class HttpApi implements ConfigurationListener {
             tokenChanges.conditions().forEach(each -> found.add(Finding.of(each)));
             accessFiles.conditions().forEach(each -> found.add(Finding.of(each)));
             marker.conditions().forEach(each -> found.add(Finding.of(each)));
-            drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
+            drops.look(BrokerTime.millis(), runtime.counters()).ifPresent(found::add);
             return found;
         };
     }

@@ -35,6 +35,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.time.BrokerTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -240,7 +241,7 @@ public final class SysTopic implements BrokerListener, PluginFigures {
                     retain,
                     retain ? MessageProperties.NONE : MessageProperties.NONE.withExpiry(now.expirySeconds()),
                     new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), "system", null, null),
-                    System.currentTimeMillis());
+                    BrokerTime.millis());
             runtime.publish(message).toCompletableFuture().join();
             published.increment();
             return true;

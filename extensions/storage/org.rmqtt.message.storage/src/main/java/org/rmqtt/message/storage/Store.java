@@ -21,6 +21,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.wire.GroupMessageProto;
 import org.rmqtt.wire.ReceiptProto;
@@ -351,7 +352,7 @@ final class Store implements MessageStore, AutoCloseable {
     }
 
     private void removeExpired() {
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         while (shelf.count() > 0 && shelf.first().endMillis <= now) {
             archive.drop(shelf.removeFirst().record);
             expired.increment();

@@ -261,7 +261,7 @@ public final class AccessEndpoints {
     private static JsonObject show(Ban ban) {
         JsonObject json = Json.of("kind", ban.kind().word());
         json.addProperty("value", ban.value());
-        json.addProperty("until", ban.untilMillis() == Ban.FOR_EVER ? null : Json.time(ban.untilMillis()));
+        json.addProperty("until", ban.untilMillis() == Ban.FOR_EVER ? null : Json.brokerTime(ban.untilMillis()));
         json.addProperty("reason", ban.reason());
         return json;
     }

@@ -22,6 +22,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
@@ -100,7 +101,7 @@ public final class BridgeTestEndpoint {
                             body.word("clientid", "preview"),
                             body.word("username", null),
                             null),
-                    System.currentTimeMillis());
+                    BrokerTime.millis());
             return CompletableFuture.completedFuture(
                     Reply.json(Json.array(tester.preview(context, runtime, properties, message).stream()
                             .map(each -> Json.of("ok", each.ok(), "message", each.message()))

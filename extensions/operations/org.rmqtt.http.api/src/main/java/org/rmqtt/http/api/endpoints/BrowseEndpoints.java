@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.MessagePage;
 import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
@@ -198,7 +199,7 @@ public record BrowseEndpoints(NodeQueries queries, BrokerRuntime runtime) {
     }
 
     private JsonObject show(MessagePage page, int maxPayload) {
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         List<JsonObject> rows = page.items().stream()
                 .map(item -> MessageRows.row(item, queries.self(), maxPayload, now))
                 .toList();

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.config.SettingsLog;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
@@ -71,7 +72,7 @@ record ConfigEndpoints(ClusterChanges changes) {
                 "version",
                 revision.version(),
                 "ts",
-                revision.timeMillis(),
+                BrokerTime.toSystem(revision.timeMillis()),
                 "author",
                 revision.author(),
                 "changes",

@@ -15,6 +15,7 @@ import org.rmqtt.api.broker.Destination;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
@@ -100,11 +101,19 @@ public record DeliveryEndpoints(
                 "last_topic",
                 view.lastTopic(),
                 "ts",
-                view.lastMillis());
+                BrokerTime.toSystem(view.lastMillis()));
     }
 
     private static JsonObject show(DropView.Cause cause) {
-        return Json.of("reason", cause.reason(), "count", cause.count(), "key", cause.key(), "ts", cause.lastMillis());
+        return Json.of(
+                "reason",
+                cause.reason(),
+                "count",
+                cause.count(),
+                "key",
+                cause.key(),
+                "ts",
+                BrokerTime.toSystem(cause.lastMillis()));
     }
 
     private CompletionStage<Reply> delayed(Request request) {
@@ -136,7 +145,7 @@ public record DeliveryEndpoints(
                                 "node_id",
                                 queries.self(),
                                 "due",
-                                each.dueMillis(),
+                                BrokerTime.toSystem(each.dueMillis()),
                                 "message",
                                 TraceEvents.excerpt(each.message())))
                         .toList());

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.access.Ban;
 import org.rmqtt.api.access.FlappingBans;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
@@ -66,9 +67,9 @@ public record FlappingEndpoints(Supplier<Optional<FlappingBans>> plugin) {
                 "dimension", FlappingBans.dimension(ban.kind()),
                 "key", ban.value(),
                 "count", entry.attempts(),
-                "banned_at", Json.time(entry.sinceMillis()),
-                "banned_until", Json.time(ban.untilMillis()),
-                "remaining_ms", Math.max(0, ban.untilMillis() - System.currentTimeMillis()),
+                "banned_at", Json.brokerTime(entry.sinceMillis()),
+                "banned_until", Json.brokerTime(ban.untilMillis()),
+                "remaining_ms", Math.max(0, ban.untilMillis() - BrokerTime.millis()),
                 "last_clientid", entry.lastClientId(),
                 "last_ipaddress", entry.lastAddress());
     }

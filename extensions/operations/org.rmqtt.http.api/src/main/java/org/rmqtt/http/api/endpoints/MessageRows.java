@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.rmqtt.api.broker.MessagePage;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Json;
 
 /** The queued and in-flight messages of a session, as JSON. */
@@ -28,10 +29,10 @@ final class MessageRows {
             row.addProperty("topic", message.topic());
             row.addProperty("retain", item.retain());
             row.addProperty("from", message.origin().clientId());
-            row.addProperty("published_at", message.createdMillis());
+            row.addProperty("published_at", BrokerTime.toSystem(message.createdMillis()));
             // the publisher's node has set the time, and its clock may be ahead
             row.addProperty("age_millis", Math.max(0, nowMillis - message.createdMillis()));
-            row.addProperty("expires_at", item.expiresMillis() == 0 ? null : item.expiresMillis());
+            row.addProperty("expires_at", item.expiresMillis() == 0 ? null : BrokerTime.toSystem(item.expiresMillis()));
             row.add("properties", properties(message.properties()));
             addPayload(row, message, maxPayload);
         });

@@ -18,6 +18,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
@@ -101,7 +102,7 @@ public final class MqttEndpoints {
         int offset = (int) request.number("offset", 0, 0, Integer.MAX_VALUE);
         int most = (int) request.number("max_payload", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
         JsonArray items = new JsonArray();
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         long[] bytes = {0};
         return runtime.scanRetained(filter, offset, limit, message -> {
                     items.add(show(message, now, most));
@@ -128,7 +129,7 @@ public final class MqttEndpoints {
         publish.addProperty("retain", true);
         publish.addProperty("payload", Json.base64(payload, mostBytes));
         publish.addProperty("bytes", payload.length);
-        publish.addProperty("create_time", message.createdMillis());
+        publish.addProperty("create_time", BrokerTime.toSystem(message.createdMillis()));
         JsonObject from = new JsonObject();
         from.addProperty("node_id", message.origin().nodeId());
         from.addProperty("clientid", message.origin().clientId());
@@ -207,7 +208,7 @@ public final class MqttEndpoints {
         try {
             MessageProperties properties = properties(body.object("properties"), retain);
             for (String topic : topics) {
-                messages.add(new Message(topic, payload, qos, retain, properties, origin, System.currentTimeMillis()));
+                messages.add(new Message(topic, payload, qos, retain, properties, origin, BrokerTime.millis()));
             }
         } catch (IllegalArgumentException e) {
             throw ApiException.bad(e.getMessage());

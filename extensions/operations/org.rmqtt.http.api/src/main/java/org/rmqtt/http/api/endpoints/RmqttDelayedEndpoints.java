@@ -9,6 +9,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
@@ -111,7 +112,7 @@ public record RmqttDelayedEndpoints(NodeQueries queries, BrokerRuntime runtime, 
 
     /** It identifies a message, so it must not vary by a millisecond between requests, as that of the view does. */
     private static long dueMillis(DelayedView view) {
-        return view.message().createdMillis() + 1000 * delaySeconds(view);
+        return BrokerTime.toSystem(view.message().createdMillis()) + 1000 * delaySeconds(view);
     }
 
     private JsonObject row(DelayedView view) {

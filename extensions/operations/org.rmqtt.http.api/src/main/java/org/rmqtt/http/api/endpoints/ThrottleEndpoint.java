@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.api.throttle.ThrottledClient;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
@@ -82,8 +83,8 @@ public record ThrottleEndpoint(NodeQueries queries, Supplier<List<ThrottledClien
         row.addProperty("text", client.reason().description());
         row.addProperty("count", client.count());
         row.addProperty("score", (float) client.score());
-        row.addProperty("since", client.firstMillis());
-        row.addProperty("ts", client.lastMillis());
+        row.addProperty("since", BrokerTime.toSystem(client.firstMillis()));
+        row.addProperty("ts", BrokerTime.toSystem(client.lastMillis()));
         return row;
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Caller;
@@ -86,9 +87,9 @@ public record TokenEndpoints(NodeQueries queries, Tokens tokens, RecentRows audi
                         "scope",
                         token.scope().word(),
                         "since",
-                        token.created(),
+                        BrokerTime.toSystem(token.created()),
                         "until",
-                        token.ends() == 0 ? null : token.ends()))
+                        token.ends() == 0 ? null : BrokerTime.toSystem(token.ends())))
                 .toList());
     }
 

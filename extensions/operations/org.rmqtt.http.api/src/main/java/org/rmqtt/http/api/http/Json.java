@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.rmqtt.api.time.BrokerTime;
 
 /** JSON in and out. */
 public final class Json {
@@ -77,6 +78,11 @@ public final class Json {
     /** A time as RMQTT shows it, or null. */
     public static String time(long millis) {
         return millis == 0 ? null : TIME.format(Instant.ofEpochMilli(millis));
+    }
+
+    /** The same for a {@link BrokerTime}. */
+    public static String brokerTime(long millis) {
+        return time(BrokerTime.toSystem(millis));
     }
 
     /** An object of names and values in turns. */

@@ -15,6 +15,7 @@ import org.rmqtt.api.login.Logins;
 import org.rmqtt.api.login.Operator;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.operation.AuditLog;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.MirrorFile;
@@ -52,9 +53,8 @@ public final class LoginService implements Logins {
             Executor executor,
             Runnable onAccountChange) {
         this.provider = provider;
-        accounts = new Accounts(
-                data.resolve("http-api-accounts"), System::currentTimeMillis, hasMainToken, onAccountChange);
-        logins = new LoginStore(data.resolve("http-api-logins"), System::currentTimeMillis);
+        accounts = new Accounts(data.resolve("http-api-accounts"), BrokerTime::millis, hasMainToken, onAccountChange);
+        logins = new LoginStore(data.resolve("http-api-logins"), BrokerTime::millis);
         replication = new Replication(queries, accounts, logins, committer::usesLog, executor);
         changes = new AccountChanges(accounts, committer, replication, queries.self(), System::nanoTime);
         passwords = new Passwords(accounts, System::nanoTime);
@@ -136,7 +136,7 @@ public final class LoginService implements Logins {
     private String signIn(
             String name, String providerName, String credential, Scope scope, Duration lifetime, String address) {
         String secret = Secrets.generate();
-        long now = System.currentTimeMillis();
+        long now = BrokerTime.millis();
         push(new Login(
                 Tokens.hash(secret), name, providerName, credential, scope, now, now + lifetime.toMillis(), false));
         AUDIT.info("Signed in: {} from {}, with scope {}", name, address, scope.word());

@@ -90,7 +90,7 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
         json.addProperty("server", view.server());
         json.addProperty("state", view.state().name().toLowerCase(Locale.ROOT));
         json.addProperty("last_error", view.lastError());
-        json.addProperty("last_error_at", Json.time(view.lastErrorMillis()));
+        json.addProperty("last_error_at", Json.brokerTime(view.lastErrorMillis()));
         view.gauges().forEach(json::addProperty);
         view.counters().forEach(json::addProperty);
         return json;

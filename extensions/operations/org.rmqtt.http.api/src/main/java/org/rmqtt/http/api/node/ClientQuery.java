@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Request;
 
@@ -103,11 +104,11 @@ public final class ClientQuery {
 
     private void range(JsonObject with, String name, ToLongFunction<ClientView> value) {
         if (with.has("_gte_" + name)) {
-            long least = with.get("_gte_" + name).getAsLong();
+            long least = BrokerTime.fromSystem(with.get("_gte_" + name).getAsLong());
             tests.add(view -> value.applyAsLong(view) >= least);
         }
         if (with.has("_lte_" + name)) {
-            long most = with.get("_lte_" + name).getAsLong();
+            long most = BrokerTime.fromSystem(with.get("_lte_" + name).getAsLong());
             tests.add(view -> value.applyAsLong(view) <= most);
         }
     }
@@ -151,15 +152,15 @@ public final class ClientQuery {
         json.addProperty("proto_ver", protocolLevel(view));
         json.addProperty("ip_address", address(view));
         json.addProperty("port", view.client().connection().remote().getPort());
-        json.addProperty("connected_at", Json.time(view.connectedMillis()));
-        json.addProperty("disconnected_at", Json.time(view.disconnectedMillis()));
+        json.addProperty("connected_at", Json.brokerTime(view.connectedMillis()));
+        json.addProperty("disconnected_at", Json.brokerTime(view.disconnectedMillis()));
         json.addProperty("disconnected_reason", view.disconnectedReason());
         json.addProperty("connected", view.connected());
         json.addProperty("keepalive", view.keepAliveSeconds());
         json.addProperty("clean_start", view.cleanStart());
         json.addProperty("session_present", view.sessionPresent());
         json.addProperty("expiry_interval", view.expirySeconds());
-        json.addProperty("created_at", Json.time(view.createdMillis()));
+        json.addProperty("created_at", Json.brokerTime(view.createdMillis()));
         json.addProperty("subscriptions_cnt", view.subscriptions());
         json.addProperty(
                 "max_subscriptions",

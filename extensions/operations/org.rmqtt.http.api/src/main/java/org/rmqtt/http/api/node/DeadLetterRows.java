@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Json;
 
 /** The dead letters that one node has of a bridge or a queue, as JSON. */
@@ -50,8 +51,8 @@ final class DeadLetterRows {
         row.addProperty("node_id", node);
         row.addProperty("direction", letter.isIncoming() ? "ingress" : "egress");
         row.addProperty("reason", letter.reason());
-        row.addProperty("rejected_at", letter.rejectedMillis());
-        row.addProperty("published_at", message.createdMillis());
+        row.addProperty("rejected_at", BrokerTime.toSystem(letter.rejectedMillis()));
+        row.addProperty("published_at", BrokerTime.toSystem(message.createdMillis()));
         row.add("message", excerpt);
         return row;
     }

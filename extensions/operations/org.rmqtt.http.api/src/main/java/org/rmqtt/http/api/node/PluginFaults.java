@@ -31,7 +31,7 @@ public record PluginFaults(PluginMonitor monitor, BundleContext context) {
             plugin.addProperty("errors", faults.errors());
             plugin.addProperty("slow_calls", faults.slowCalls());
             plugin.addProperty("last_error", faults.errors() == 0 ? null : faults.lastError());
-            plugin.addProperty("last_error_at", Json.time(faults.lastErrorMillis()));
+            plugin.addProperty("last_error_at", Json.brokerTime(faults.lastErrorMillis()));
         }
         return plugins;
     }

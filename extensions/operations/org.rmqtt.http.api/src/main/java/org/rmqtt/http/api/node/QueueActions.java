@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.rmqtt.api.queue.QueueControl;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.figures.LabelledMeters;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Json;
@@ -87,7 +88,7 @@ public record QueueActions(long node, Supplier<Optional<QueueControl>> control) 
     private static Map<String, Long> gauges(QueueControl.View view) {
         Map<String, Long> gauges = new TreeMap<>(view.gauges());
         // the publisher's node has set the time, and its clock may be ahead
-        long ageMillis = view.oldestMillis() == 0 ? 0 : Math.max(0, System.currentTimeMillis() - view.oldestMillis());
+        long ageMillis = view.oldestMillis() == 0 ? 0 : Math.max(0, BrokerTime.millis() - view.oldestMillis());
         gauges.put("age_seconds", ageMillis / 1000);
         return gauges;
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Audit;
 import org.rmqtt.http.api.http.Json;
 
@@ -50,7 +51,15 @@ public final class ClientErrors implements BrokerListener {
 
     public synchronized List<JsonObject> of(long node, String clientId) {
         return clients.getOrDefault(Audit.cut(clientId), new ArrayDeque<>()).stream()
-                .map(each -> Json.of("ts", each.millis, "node_id", node, "text", each.text, "times", each.times))
+                .map(each -> Json.of(
+                        "ts",
+                        BrokerTime.toSystem(each.millis),
+                        "node_id",
+                        node,
+                        "text",
+                        each.text,
+                        "times",
+                        each.times))
                 .toList();
     }
 }

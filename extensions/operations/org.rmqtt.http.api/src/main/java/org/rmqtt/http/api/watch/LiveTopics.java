@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Json;
 
 /** The topics that were published to since the previous fetch, each with its number of messages and its last one. Thread-safe. */
@@ -49,7 +50,7 @@ final class LiveTopics implements Traces.Sink {
                 topic,
                 new Latest(
                         previous == null ? 1 : previous.count() + 1,
-                        event.timeMillis(),
+                        BrokerTime.toSystem(event.timeMillis()),
                         TraceEvents.cut(event.clientId()),
                         message.qos().value(),
                         message.retain(),

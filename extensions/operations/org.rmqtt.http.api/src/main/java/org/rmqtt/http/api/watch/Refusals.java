@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.connection.RefusedClient;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
@@ -105,8 +106,8 @@ public final class Refusals {
                 "count",
                 client.count(),
                 "since",
-                client.firstMillis(),
+                BrokerTime.toSystem(client.firstMillis()),
                 "ts",
-                client.lastMillis());
+                BrokerTime.toSystem(client.lastMillis()));
     }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.EventFields;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Audit;
 import org.rmqtt.http.api.http.Json;
 
@@ -55,7 +56,7 @@ public final class TraceEvents implements Traces.Sink {
         }
         JsonObject row = Json.of(
                 "ts",
-                event.timeMillis(),
+                BrokerTime.toSystem(event.timeMillis()),
                 "node_id",
                 node,
                 "event",
