@@ -55,9 +55,14 @@ public final class HostAlias {
                 StandardConstants.SNI_HOST_NAME, host.replaceFirst("\\.$", "").getBytes(US_ASCII)) {};
     }
 
-    /** Looks a host or an alias up and returns its address as written in a URL. Blocks. */
+    /** Looks a host or an alias up and returns its first address as written in a URL. Blocks. {@link HostConnector} tries them all. */
     public static String resolve(String host) throws UnknownHostException {
-        String address = InetAddress.getByName(reveal(host)).getHostAddress();
-        return address.contains(":") ? "[" + address + "]" : address;
+        return literal(InetAddress.getByName(reveal(host)));
+    }
+
+    /** An address as written in a URL. */
+    public static String literal(InetAddress address) {
+        String text = address.getHostAddress();
+        return text.contains(":") ? "[" + text + "]" : text;
     }
 }

@@ -2,7 +2,6 @@ package org.rmqtt.api.http;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -10,7 +9,6 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,11 +20,18 @@ import org.rmqtt.api.tls.ClientTls;
  * stalls in the body after it would hold up who asks for ever. Stateless.
  */
 public final class HttpCalls {
+    static {
+        // the JDK reads both once, when its first client is created
+        System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
+        // the default from Java 20 on; Java 17 reuses a connection after 20 idle minutes, when firewalls have dropped
+        // it
+        System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "30");
+    }
+
     private HttpCalls() {}
 
     /** Begins an HTTP/1.1 client that can send to any {@link #url}. For HTTPS, give it a context from {@link ClientTls}. */
     public static HttpClient.Builder client() {
-        AliasedRequests.allowHostHeader();
         return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     }
 
@@ -53,7 +58,7 @@ public final class HttpCalls {
     }
 
     /**
-     * Sends a request.
+     * Sends a request to an address of its host that accepts connections.
      *
      * @param timeout for everything from now on: connecting, sending, and the answer to its last byte
      * @param bodyMaxBytes how much of the body is read; what is longer is cut there, and its connection closed
@@ -79,38 +84,26 @@ public final class HttpCalls {
             return CompletableFuture.failedFuture(e);
         }
         answer.whenComplete((response, failure) -> deadline.cancel(false));
-        HttpResponse.BodyHandler<byte[]> body = header -> new LimitedBody(bodyMaxBytes);
-        String host = request.uri().getHost();
-        if (HostAlias.reveal(host).equals(host)) {
-            link(client.sendAsync(request, body), answer);
-        } else {
-            // the lookup blocks; the JDK runs its own on the same executor
-            CompletableFuture.runAsync(
-                    () -> {
-                        try {
-                            link(AliasedRequests.send(client, request, body), answer);
-                        } catch (UnknownHostException | RuntimeException e) {
-                            answer.completeExceptionally(e);
-                        }
-                    },
-                    client.executor().orElse(task -> new Thread(task, "rmqtt-lookup").start()));
-        }
+        Duration connectTimeout = client.connectTimeout().orElse(timeout);
+        new HttpCall<>(
+                        client,
+                        header -> new LimitedBody(bodyMaxBytes),
+                        connectTimeout,
+                        HostConnector::addresses,
+                        answer)
+                .start(request);
         return answer;
     }
 
-    /** Only the future of the exchange itself, not one that depends on it, aborts the exchange when it is cancelled. */
-    private static <T> void link(CompletableFuture<T> exchange, CompletableFuture<T> answer) {
-        exchange.whenComplete((response, failure) -> {
-            if (failure == null) {
-                answer.complete(response);
-            } else {
-                answer.completeExceptionally(plain(failure));
-            }
-        });
-        answer.whenComplete((response, failure) -> exchange.cancel(true));
-    }
-
-    private static Throwable plain(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    /**
+     * Sends a request to an address of its host that accepts connections, for a caller that limits the time and the body itself.
+     *
+     * @return the response. Completing it with a timeout closes the connection, and makes the next request prefer another address
+     */
+    public static <T> CompletableFuture<HttpResponse<T>> send(
+            HttpClient client, HttpRequest request, HttpResponse.BodyHandler<T> body, Duration connectTimeout) {
+        CompletableFuture<HttpResponse<T>> response = new CompletableFuture<>();
+        new HttpCall<>(client, body, connectTimeout, HostConnector::addresses, response).start(request);
+        return response;
     }
 }

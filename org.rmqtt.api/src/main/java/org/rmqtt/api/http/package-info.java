@@ -1,4 +1,4 @@
-/** How plug-ins ask HTTP servers without being held up by them. Consumers import {@code [1.0,2.0)}. */
+/** How plug-ins connect to servers, and send HTTP requests with a deadline. Consumers import {@code [1.0,2.0)}. */
 @Export
 @Version("1.3.0")
 package org.rmqtt.api.http;

@@ -32,8 +32,7 @@ class HttpCallsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private final ScheduledExecutorService executor = Executors.newScheduledThreadPool(3);
-    private final HttpClient client =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient client = HttpCalls.client().build();
     private ServerSocket server;
 
     @BeforeEach
@@ -71,6 +70,11 @@ class HttpCallsTest {
         } catch (IOException e) {
             assertThat(e).hasMessageContaining("reset");
         }
+    }
+
+    @Test
+    void idleConnectionsAreClosedBeforeAFirewallForgetsThem() {
+        assertThat(Integer.getInteger("jdk.httpclient.keepalive.timeout")).isEqualTo(30);
     }
 
     @Test

@@ -60,7 +60,8 @@ public final class Main {
         NodeDirectories directories = NodeDirectories.of(options);
         directories.prepare();
         directories.record(options);
-        // the JDK reads it once, when any bundle creates the first HTTP client
+        // the JDK reads these once, when any bundle creates the first HTTP client; HttpCalls explains them
+        System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "30");
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
         LogSetup.begin();
         Preloader.begin("rmqtt-ahead", Preloader::setUpLibrary);

@@ -1,14 +1,17 @@
 package org.rmqtt.bridge;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.http.HostConnector;
 import org.rmqtt.bridge.settings.ServerUrl;
 
 /** Finds out whether a server that does not answer a plaintext connection speaks TLS. Confined to the thread that opens the link. */
@@ -19,19 +22,23 @@ final class TlsProbe {
     private static final int HANDSHAKE = 0x16;
     private static final int VERSION = 3;
 
-    private boolean hasResult;
+    /** The server that the result is for; null if there is none. */
+    private @Nullable ServerUrl probed;
+
     private boolean speaksTls;
     private long probedNanos;
 
     /** A server that accepts the connection is probed at most once in five minutes. */
     boolean speaksTls(ServerUrl server, int defaultPort) {
-        if (hasResult && System.nanoTime() - probedNanos < VALID_NANOS) {
+        if (server.equals(probed) && System.nanoTime() - probedNanos < VALID_NANOS) {
             return speaksTls;
         }
-        try (Socket socket = new Socket()) {
+        probed = null;
+        try (SocketChannel channel = HostConnector.connect(
+                HostConnector.addresses(server.host(), server.port(defaultPort)), Duration.ofMillis(TIMEOUT_MILLIS))) {
+            Socket socket = channel.socket();
             speaksTls = false;
-            socket.connect(new InetSocketAddress(server.host(), server.port(defaultPort)), TIMEOUT_MILLIS);
-            hasResult = true;
+            probed = server;
             probedNanos = System.nanoTime();
             socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream().write(clientHello());
@@ -39,6 +46,9 @@ final class TlsProbe {
             speaksTls = header.length == 2 && (header[0] == ALERT || header[0] == HANDSHAKE) && header[1] == VERSION;
             return speaksTls;
         } catch (IOException | NoSuchAlgorithmException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
             return false;
         }
     }

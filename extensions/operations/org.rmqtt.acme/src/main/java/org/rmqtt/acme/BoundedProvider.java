@@ -84,13 +84,16 @@ final class BoundedProvider extends GenericAcmeProvider {
 
     private static HttpResponse<InputStream> send(HttpClient client, HttpRequest request, Duration timeout)
             throws IOException {
-        CompletableFuture<HttpResponse<InputStream>> response = client.sendAsync(request, headers -> boundedBody());
+        CompletableFuture<HttpResponse<InputStream>> response =
+                HttpCalls.send(client, request, headers -> boundedBody(), timeout);
         try {
             return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         } catch (TimeoutException e) {
-            throw new HttpTimeoutException("no complete response within " + timeout.toSeconds() + " s");
+            IOException failure = new HttpTimeoutException("no complete response within " + timeout.toSeconds() + " s");
+            response.completeExceptionally(failure);
+            throw failure;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();

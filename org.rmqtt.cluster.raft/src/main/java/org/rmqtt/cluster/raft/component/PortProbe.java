@@ -82,7 +82,7 @@ final class PortProbe implements AlarmSource, AutoCloseable {
 
     private static void connect(String address) throws IOException {
         try (Socket socket = new Socket()) {
-            socket.connect(RaftNode.resolve(address), CONNECT_MILLIS);
+            socket.connect(RaftNode.reachable(address, CONNECT_MILLIS), CONNECT_MILLIS);
         }
     }
 

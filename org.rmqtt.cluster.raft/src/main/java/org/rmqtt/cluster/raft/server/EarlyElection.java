@@ -128,7 +128,7 @@ public final class EarlyElection {
     /** A proxy in front of a dead server accepts the connection, and closes it. */
     private static boolean refusesConnections(String address) throws IOException {
         try (Socket socket = new Socket()) {
-            socket.connect(RaftNode.resolve(address), CONNECT_MILLIS);
+            socket.connect(RaftNode.reachable(address, CONNECT_MILLIS), CONNECT_MILLIS);
             socket.setSoTimeout(READ_MILLIS);
             return socket.getInputStream().read() < 0;
         } catch (SocketTimeoutException | NoRouteToHostException e) {

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.Directories;
+import org.rmqtt.api.http.HostConnector;
 import org.rmqtt.cluster.raft.disk.DamagedStorageException;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
@@ -138,6 +140,12 @@ public final class RaftNode implements AutoCloseable {
         } catch (IOException e) {
             throw new IOException("failed to bind the Raft port " + bind + ": " + e.getMessage(), e);
         }
+    }
+
+    /** The same as {@link #resolve}, but of several addresses one that accepts connections. Blocks. */
+    public static InetSocketAddress reachable(String address, int timeoutMillis) throws IOException {
+        InetSocketAddress first = resolve(address);
+        return HostConnector.reachable(first.getHostString(), first.getPort(), Duration.ofMillis(timeoutMillis));
     }
 
     /** The address for {@code host:port}. */

@@ -8,11 +8,15 @@ import com.unboundid.ldap.sdk.LDAPURL;
 import com.unboundid.ldap.sdk.ResultCode;
 import com.unboundid.ldap.sdk.extensions.StartTLSExtendedRequest;
 import com.unboundid.util.ssl.HostNameSSLSocketVerifier;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import javax.net.ssl.SSLContext;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.http.HostConnector;
 import org.rmqtt.api.tls.ClientTls;
 
 /** The connections to one server. At most one is idle for each thread that uses them. Thread-safe. */
@@ -112,10 +116,20 @@ final class Connections implements AutoCloseable {
         }
     }
 
-    private LDAPConnection open() throws LDAPException {
-        LDAPConnection connection = new LDAPConnection(
-                isSecureUrl() ? tls.getSocketFactory() : null, options, url.getHost(), url.getPort());
+    private InetAddress address() throws LDAPException {
         try {
+            Duration timeout = Duration.ofMillis(options.getConnectTimeoutMillis());
+            return HostConnector.reachable(url.getHost(), url.getPort(), timeout)
+                    .getAddress();
+        } catch (IOException e) {
+            throw new LDAPException(ResultCode.CONNECT_ERROR, "failed to connect to " + url.getHost() + ": " + e, e);
+        }
+    }
+
+    private LDAPConnection open() throws LDAPException {
+        LDAPConnection connection = new LDAPConnection(isSecureUrl() ? tls.getSocketFactory() : null, options);
+        try {
+            connection.connect(url.getHost(), address(), url.getPort(), options.getConnectTimeoutMillis());
             if (startsTls) {
                 ExtendedResult result = connection.processExtendedOperation(new StartTLSExtendedRequest(tls));
                 if (result.getResultCode() != ResultCode.SUCCESS) {

@@ -17,6 +17,7 @@ import javax.sql.DataSource;
 import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.http.AnyAddressSockets;
 import org.rmqtt.api.security.ClientInfo;
 
 /** A pool of connections, and the queries that are run on them. Thread-safe. */
@@ -67,9 +68,13 @@ final class Database implements AutoCloseable {
                     // a named statement belongs to a server connection, which a pooler such as PgBouncer shares
                     source.setPrepareThreshold(0);
                 }
+                if (!url.contains("socketFactory=")) {
+                    source.setSocketFactory(AnyAddressSockets.class.getName());
+                }
                 return source;
             } else if (url.startsWith("jdbc:mariadb:")) {
-                return new MariaDbDataSource(url);
+                String sockets = (url.contains("?") ? "&" : "?") + "socketFactory=" + AnyAddressSockets.class.getName();
+                return new MariaDbDataSource(url.contains("socketFactory=") ? url : url + sockets);
             }
         } catch (SQLException | IllegalArgumentException e) {
             throw new IllegalArgumentException("url is not valid for its driver");

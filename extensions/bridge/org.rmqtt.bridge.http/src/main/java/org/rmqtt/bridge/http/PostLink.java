@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.net.http.HttpClient;
@@ -26,7 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collector;
 import javax.net.ssl.SSLException;
 import org.rmqtt.api.config.Table;
-import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.api.http.HostConnector;
 import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.bridge.BatchLink;
 import org.rmqtt.bridge.Parcel;
@@ -96,11 +94,9 @@ final class PostLink extends BatchLink<String> {
             postNothing(false);
             return;
         }
-        try (Socket socket = new Socket()) {
-            int port = url.getPort() >= 0 ? url.getPort() : url.getScheme().equalsIgnoreCase("https") ? 443 : 80;
-            socket.connect(new InetSocketAddress(HostAlias.reveal(url.getHost()), port), (int)
-                    site.timeout().toMillis());
-        }
+        int port = url.getPort() >= 0 ? url.getPort() : url.getScheme().equalsIgnoreCase("https") ? 443 : 80;
+        HostConnector.connect(HostConnector.addresses(url.getHost(), port), site.timeout())
+                .close();
     }
 
     @Override

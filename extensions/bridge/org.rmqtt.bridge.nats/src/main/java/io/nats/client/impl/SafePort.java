@@ -4,9 +4,12 @@ import io.nats.client.Connection;
 import io.nats.client.support.NatsUri;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.api.http.HostConnector;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.nats.SafeFrames;
 
@@ -62,9 +65,11 @@ public final class SafePort extends SocketDataPortWithWriteTimeout {
             super.connect(to, url, timeoutNanos);
             return;
         }
+        InetAddress address = HostConnector.reachable(name, url.getPort(), Duration.ofNanos(timeoutNanos))
+                .getAddress();
         try {
             super.connect(
-                    to, new NatsUri(url.toString().replace(url.getHost(), HostAlias.resolve(name))), timeoutNanos);
+                    to, new NatsUri(url.toString().replace(url.getHost(), HostAlias.literal(address))), timeoutNanos);
         } catch (URISyntaxException e) {
             throw new IOException(e.getReason());
         }

@@ -1,5 +1,6 @@
 package org.rmqtt.bridge.pulsar;
 
+import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +30,9 @@ abstract class PulsarLink implements Link {
     private static final int KEEP_ALIVE_SECONDS = 30;
     private static final int MAX_MESSAGE_BYTES = 5 << 20;
 
+    /** How many connects share the timeout at most. */
+    private static final int MAX_ATTEMPTS = 4;
+
     final Site site;
     PulsarClient client;
     Inlet inlet;
@@ -50,7 +54,8 @@ abstract class PulsarLink implements Link {
                 .ioThreads(1)
                 .listenerThreads(1)
                 .operationTimeout(millis, TimeUnit.MILLISECONDS)
-                .connectionTimeout(millis, TimeUnit.MILLISECONDS)
+                // the client tries the addresses of a name one after the other, and all must fit in the timeout
+                .connectionTimeout(millis / attempts(ServerUrl.of(settings).host()), TimeUnit.MILLISECONDS)
                 .maxBackoffInterval(
                         Math.max(100, settings.duration("reconnect_interval").toMillis()), TimeUnit.MILLISECONDS)
                 .allowTlsInsecureConnection(settings.flag("allow_insecure_connection"))
@@ -91,18 +96,30 @@ abstract class PulsarLink implements Link {
         }
     }
 
-    /** The client takes a scheme in lower case only, and no host name with an underscore, so such a name is replaced by its address. */
+    /** The client takes a scheme in lower case only, and no host name with an underscore, so such a name is replaced by its addresses. */
     static String serviceUrl(String servers) throws UnknownHostException {
         String[] parts = servers.strip().split("://", 2);
         StringJoiner hosts = new StringJoiner(",", parts[0].toLowerCase(Locale.ROOT) + "://", "");
         for (String server : parts[1].split("\\s*[,;]\\s*")) {
             String host = ServerUrl.parse(server).orElseThrow().host();
-            hosts.add(
-                    HostAlias.isNeeded(host.replaceFirst("\\.$", ""))
-                            ? server.replace(host, HostAlias.resolve(host))
-                            : server);
+            if (HostAlias.isNeeded(host.replaceFirst("\\.$", ""))) {
+                for (InetAddress address : InetAddress.getAllByName(host)) {
+                    hosts.add(server.replace(host, HostAlias.literal(address)));
+                }
+            } else {
+                hosts.add(server);
+            }
         }
         return hosts.toString();
+    }
+
+    private static int attempts(String host) {
+        try {
+            return Math.min(MAX_ATTEMPTS, InetAddress.getAllByName(host).length);
+        } catch (UnknownHostException e) {
+            // the client reports it
+            return 1;
+        }
     }
 
     /** RMQTT's names as the Java client has them. */

@@ -9,6 +9,7 @@ import java.sql.Statement;
 import java.util.Map;
 import java.util.Properties;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.http.AnyAddressSockets;
 
 /** Connects to the writable one among the servers of a bridge's URL. Options in the URL override those that are set here. */
 final class Connections {
@@ -23,6 +24,7 @@ final class Connections {
         boolean isPostgres = Dialect.of(bridge) == Dialect.POSTGRESQL;
         String timeout = Long.toString(isPostgres ? timeoutSeconds : 1000 * timeoutSeconds);
         properties.putAll(Map.of("connectTimeout", timeout, "socketTimeout", timeout));
+        properties.setProperty("socketFactory", AnyAddressSockets.class.getName());
         String url = bridge.text("url");
         if (!isPostgres) {
             return openMariaDb(url, properties);
