@@ -190,7 +190,12 @@ public final class Site {
      * @throws IOException if the server speaks TLS
      */
     public void checkForTls(int defaultPort, String remedy) throws IOException {
-        if (tlsProbe.speaksTls(ServerUrl.of(settings), defaultPort)) {
+        checkForTls(ServerUrl.of(settings), defaultPort, remedy);
+    }
+
+    /** The same for one of several servers. */
+    public void checkForTls(ServerUrl server, int defaultPort, String remedy) throws IOException {
+        if (tlsProbe.speaksTls(server, defaultPort)) {
             throw new IOException("the server seems to expect TLS; " + remedy);
         }
     }

@@ -11,6 +11,7 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
+import org.rmqtt.bridge.mqtt.ServerList;
 import org.rmqtt.bridge.mqtt.SessionHandler;
 
 /** The dialing side of a link: a control connection and a data connection, which open and fail together. */
@@ -23,6 +24,7 @@ final class Dialer implements Link {
     private final List<String> out;
     private final DialerStage stages;
     private final DataSession session;
+    private final ServerList servers;
     private final Link data;
     private final LoopAlarm loops;
     private volatile @Nullable Control control;
@@ -39,7 +41,8 @@ final class Dialer implements Link {
         this.out = BridgeSettings.topics(site.settings(), false);
         this.stages = DialerStages.of(context, site);
         this.session = new DataSession(context, site, stages);
-        this.data = SessionHandler.link(site, session);
+        this.servers = new ServerList(site);
+        this.data = SessionHandler.link(site, session, servers);
     }
 
     @Override
@@ -59,7 +62,7 @@ final class Dialer implements Link {
                 index -> barrier.announced(index, site.filtersApplied()),
                 session::counted,
                 stages);
-        Link connection = SessionHandler.link(site, announcements);
+        Link connection = SessionHandler.link(site, announcements, servers);
         control = new Control(announcements, connection, barrier);
         connection.open();
         ControlSession.Greeting greeting =
@@ -78,6 +81,7 @@ final class Dialer implements Link {
                     session.subscriptions(),
                     site.timeout().toNanos());
         }
+        servers.succeeded();
     }
 
     private @Nullable FilterSet refresh(Interest watched) throws InterruptedException, ExecutionException {
@@ -153,6 +157,7 @@ final class Dialer implements Link {
         try {
             data.close();
         } finally {
+            servers.endAttempt();
             session.end();
             Control ended = control;
             if (ended != null) {

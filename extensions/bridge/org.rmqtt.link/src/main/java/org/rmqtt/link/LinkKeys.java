@@ -26,7 +26,7 @@ import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tls.FileChecks;
 import org.rmqtt.api.tls.KeyMaterial;
-import org.rmqtt.bridge.settings.ServerUrl;
+import org.rmqtt.bridge.settings.MqttServers;
 
 /** The keys of {@code rmqtt-link}. */
 public final class LinkKeys {
@@ -49,11 +49,7 @@ public final class LinkKeys {
                 @MoreKeys.Key(
                         name = "server",
                         required = true,
-                        takes =
-                                @Takes(
-                                        check = Server.class,
-                                        expected =
-                                                "an address such as tcp://host:1883, tls://host:8883 or wss://host/mqtt")),
+                        takes = @Takes(check = Server.class, expected = MqttServers.EXPECTED)),
                 @MoreKeys.Key(name = "username"),
                 @MoreKeys.Key(name = "password"),
                 @MoreKeys.Key(
@@ -197,12 +193,7 @@ public final class LinkKeys {
     static final class Server implements Predicate<String> {
         @Override
         public boolean test(String text) {
-            return !text.contains("@")
-                    && ServerUrl.parse(text)
-                            .filter(url -> url.scheme().matches("wss?")
-                                    || (url.scheme().matches("|tcp|tls|ssl|mqtts?")
-                                            && url.path().length() <= 1))
-                            .isPresent();
+            return MqttServers.isValid(text);
         }
     }
 

@@ -19,7 +19,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.HookServer;
 import org.rmqtt.test.support.Await;
 
-/** Host names that resolvers accept and {@code java.net.URI} or the JDK's TLS does not, in every client of the broker. */
+/** Host names that resolvers accept and {@code java.net.URI} or the JDK's TLS does not, and names whose first address refuses connections, in every client of the broker. */
 @SuppressWarnings("try") // the servers only have to run
 @Tag("long")
 class HostNamesIT {
@@ -50,12 +50,16 @@ server.serve_forever()
     private Path hosts() throws IOException {
         return Files.writeString(
                 folder.resolve("hosts"),
-                "127.0.0.1 localhost My_Host my_host other_host dotted.example. node_1 node_2 node_3\n");
+                """
+                127.0.0.2 two.example wrong.example two_hosts
+                127.0.0.1 localhost My_Host my_host other_host dotted.example. node_1 node_2 node_3
+                127.0.0.1 two.example wrong.example two_hosts
+                """);
     }
 
     @Test
     void pluginsAndBridgesConnectAndCheckTheCertificate() throws Exception {
-        X509Bundle named = Certificates.AUTHORITY.server("my_host", "dotted.example");
+        X509Bundle named = Certificates.AUTHORITY.server("my_host", "dotted.example", "two.example", "two_hosts");
         Files.writeString(folder.resolve("named.pem"), named.getCertificatePathPEM());
         Files.writeString(folder.resolve("named.key"), named.getPrivateKeyPEM());
         String ca = "'" + Files.writeString(folder.resolve("ca.pem"), named.getRootCertificatePEM()) + "'";
@@ -100,7 +104,7 @@ server.serve_forever()
                                     + "/otlp'")
                     .plugin(
                             "rmqtt-web-hook",
-                            "urls = ['" + hook.url("/").replace("127.0.0.1", "my_host")
+                            "urls = ['" + hook.url("/").replace("127.0.0.1", "two_hosts")
                                     + "']\nrule.client_connected = [{ action = 'in' }]");
             broker.start();
             Map<String, String> servers = Map.of(
@@ -113,9 +117,15 @@ server.serve_forever()
                         each.getKey(),
                         bridge("underscore", keys.formatted("My_Host"))
                                 + bridge("dot", keys.formatted("dotted.example."))
+                                + bridge("second", keys.formatted("two.example"))
+                                + bridge("both", keys.formatted("two_hosts"))
+                                + bridge("wrong", keys.formatted("wrong.example"))
                                 + bridge("other", keys.formatted("other_host")));
                 broker.await(each.getKey() + "/underscore", "state", "connected");
                 broker.await(each.getKey() + "/dot", "state", "connected");
+                broker.await(each.getKey() + "/second", "state", "connected");
+                broker.await(each.getKey() + "/both", "state", "connected");
+                broker.awaitError(each.getKey() + "/wrong", "matching wrong.example");
                 broker.awaitError(each.getKey() + "/other", "does not match the host name other_host");
             }
             hook.awaitEvent("in", event -> true);

@@ -97,6 +97,12 @@ class MqttLinksIT {
     }
 
     @Test
+    void aServerThatAcceptsOnlyTheTcpConnectionIsPassedOver() throws Exception {
+        near.set(OUT, bridge("list", "server = '127.0.0.1:" + PORTS.get("tls") + ", 127.0.0.1:" + far.port() + "'"));
+        near.await(OUT + "/list", "state", "connected");
+    }
+
+    @Test
     void aTlsPortIsNamedAsSuch() throws Exception {
         near.set(OUT, bridge("plain", "server = 'tcp://127.0.0.1:" + PORTS.get("tls") + "'"));
         near.awaitError(OUT + "/plain", "the server seems to expect TLS");

@@ -71,8 +71,10 @@ class SiteLinksIT {
                                 + grant("bc", "'t/#'", "'t/#'")
                                 + grant("acme", "'own/#'", "'own/#'"));
         c.start();
-        String settingsOfB =
-                "max_filters = " + MAX_FILTERS + "\n" + link("bc", c.port(), ALL, ALL) + grant("ab", ALL, ALL);
+        // nothing listens at the first server of its list
+        String toC = link("bc", c.port(), ALL, ALL)
+                .replace("server = '", "server = '127.0.0.1:" + BrokerProcess.freePort() + ", ");
+        String settingsOfB = "max_filters = " + MAX_FILTERS + "\n" + toC + grant("ab", ALL, ALL);
         b = new Bridged(directory.resolve("b"));
         b.builder()
                 .key("listener.tcp.external.addr", "'127.0.0.1:" + portOfB + "'")

@@ -20,8 +20,8 @@ import org.rmqtt.bridge.settings.CommonKeys.Outbound;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
 import org.rmqtt.bridge.settings.CommonKeys.TopicName;
 import org.rmqtt.bridge.settings.CommonKeys.TopicTemplate;
+import org.rmqtt.bridge.settings.MqttServers;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.ServerUrl;
 
 /** The keys of the MQTT bridges. */
 public final class MqttKeys {
@@ -34,11 +34,7 @@ public final class MqttKeys {
                 @Key(
                         name = "server",
                         required = true,
-                        takes =
-                                @Takes(
-                                        check = Servers.class,
-                                        expected =
-                                                "an address such as tcp://host:1883, tls://host:8883 or wss://host/mqtt")),
+                        takes = @Takes(check = Servers.class, expected = MqttServers.EXPECTED)),
                 @Key(name = "client_id_prefix"),
                 @Key(name = "client_id"),
                 @Key(name = "username"),
@@ -172,12 +168,7 @@ public final class MqttKeys {
     static final class Servers implements Predicate<String> {
         @Override
         public boolean test(String text) {
-            return !text.contains("@")
-                    && ServerUrl.parse(text)
-                            .filter(url -> url.scheme().matches("wss?")
-                                    || url.scheme().matches("|tcp|tls|ssl|mqtts?")
-                                            && url.path().length() <= 1)
-                            .isPresent();
+            return MqttServers.isValid(text);
         }
     }
 

@@ -3,6 +3,7 @@ package org.rmqtt.bridge.mqtt;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -31,9 +32,9 @@ import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +53,6 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
-import org.rmqtt.bridge.settings.ServerUrl;
 
 /** One connection at a time to another broker, for all entries and both directions, on a loop of its own. */
 final class MqttLink implements Link {
@@ -69,7 +69,11 @@ final class MqttLink implements Link {
     private final boolean isV5;
     private final Sending sending;
     private final Receiving receiving;
-    private final Transport transport;
+    private final ServerList servers;
+
+    /** False if a link between sites shares the list among its connections, and so ends the attempts itself. */
+    private final boolean ownsServers;
+
     private final TwoWayRetained retained;
     private final LoopGuard loops;
     private final Notifications notifications;
@@ -79,10 +83,17 @@ final class MqttLink implements Link {
     /** Whether it says, as mosquitto's bridges do, that it wants nothing back of its own and RETAIN as it is. */
     private volatile boolean isPrivate;
 
-    private boolean hasOpened;
+    /** The server for which {@link #prepareSession} has run last; empty if none. */
+    private String preparedServer = "";
+
+    /** The server that has last accepted a connection; empty if none has. */
+    private volatile String sessionServer = "";
 
     /** Null unless it still lists the filters of removed entries. */
     private SubscriptionFile outdated;
+
+    /** Null unless it is connected and no loop has it yet. */
+    private SocketChannel socket;
 
     private EventLoopGroup loop;
     private Line line;
@@ -92,17 +103,18 @@ final class MqttLink implements Link {
     }
 
     MqttLink(Site site, BooleanSupplier isFetchedFrom, LongSupplier clock) {
-        this(site, isFetchedFrom, clock, null);
+        this(site, isFetchedFrom, clock, null, null);
     }
 
-    MqttLink(Site site, BooleanSupplier isFetchedFrom, LongSupplier clock, SessionHandler handler) {
+    MqttLink(Site site, BooleanSupplier isFetchedFrom, LongSupplier clock, SessionHandler handler, ServerList shared) {
         this.handler = handler;
         this.clock = clock;
         this.site = site;
         settings = site.settings();
         clientId = handler == null ? Packets.clientId(site) : handler.clientId();
         isV5 = settings.text("mqtt_ver").equals("v5");
-        transport = new Transport(ServerUrl.of(settings));
+        ownsServers = shared == null;
+        servers = ownsServers ? new ServerList(site) : shared;
         notifications = new Notifications(site, clientId);
         retained = new TwoWayRetained(site, clientId);
         sending = new Sending(site, isV5, retained, isFetchedFrom, clock, handler);
@@ -120,18 +132,24 @@ final class MqttLink implements Link {
     public void open() throws Exception {
         boolean isClean = handler == null ? site.isTest() || Packets.isClean(settings, isV5) : handler.isClean();
         notifications.publishLocally(false);
+        socket = servers.connect();
         try {
-            if (!hasOpened && !isClean && handler == null) {
+            if (!preparedServer.equals(servers.current()) && !isClean && handler == null) {
                 prepareSession();
+                preparedServer = servers.current();
             }
-            hasOpened = true;
             retained.begin();
             connect(isClean, true);
             notifications.publishLocally(true);
             retained.connected();
+            if (ownsServers) {
+                servers.succeeded();
+            }
         } catch (ExecutionException e) {
+            Transport transport = servers.transport();
             if (!transport.isTls() && !line.hasConnAck) {
-                site.checkForTls(transport.port(), transport.isWebSocket() ? "use wss://" : "use tls://");
+                site.checkForTls(
+                        transport.server(), transport.port(), transport.isWebSocket() ? "use wss://" : "use tls://");
             }
             throw e;
         }
@@ -142,9 +160,11 @@ final class MqttLink implements Link {
         if (sending.hasRules() && !receiving.hasRules()) {
             // nothing waits there for this bridge, so a clean start ends what is open
             connect(true, false);
-            close();
+            disconnect();
+            socket = servers.connect();
         }
-        SubscriptionFile file = new SubscriptionFile(site.dataDir(), settings.text("server"), clientId);
+        SubscriptionFile file = new SubscriptionFile(site.dataDir(), servers.current(), clientId);
+        outdated = null;
         try {
             receiving.remove(file.add(receiving.filters()));
             outdated = receiving.isRemoving() ? file : null;
@@ -153,11 +173,12 @@ final class MqttLink implements Link {
         }
     }
 
-    /** Begins a connection, and returns the handlers for its channel. */
-    List<ChannelHandler> handlers(boolean isClean, boolean notifies) {
+    /** Begins a connection to one of the servers, and returns the handlers for its channel. */
+    List<ChannelHandler> handlers(String server, boolean isClean, boolean notifies) {
         int keepAlive = (int) settings.duration("keepalive").toSeconds();
-        List<ChannelHandler> handlers = transport.handlers(site);
+        List<ChannelHandler> handlers = Transport.of(server).handlers(site);
         Line next = new Line(
+                server,
                 Packets.connect(site, clientId, isClean, loops.isUpgraded(), notifications, handler),
                 keepAlive,
                 notifies);
@@ -182,27 +203,27 @@ final class MqttLink implements Link {
     }
 
     private void connect(boolean isClean, boolean notifies) throws Exception {
-        InetAddress address = InetAddress.getByName(transport.server().host());
-        List<ChannelHandler> handlers = handlers(isClean, notifies);
+        List<ChannelHandler> handlers = handlers(servers.current(), isClean, notifies);
         CompletableFuture<Void> ready = ready();
         loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory(site.name(), true), NioIoHandler.newFactory());
+        ChannelFactory<Channel> connected = () -> new NioSocketChannel(socket);
         new Bootstrap()
                 .group(loop)
-                .channel(NioSocketChannel.class)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
+                .channelFactory(connected)
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         handlers.forEach(channel.pipeline()::addLast);
                     }
                 })
-                .connect(address, transport.port())
+                .register()
                 .addListener(done -> {
                     if (!done.isSuccess()) {
                         ready.completeExceptionally(done.cause());
                     }
                 });
+        socket = null;
         ready.get();
     }
 
@@ -248,8 +269,20 @@ final class MqttLink implements Link {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         notifications.publishLocally(false);
+        disconnect();
+        if (ownsServers) {
+            servers.endAttempt();
+        }
+        SocketChannel unused = socket;
+        socket = null;
+        if (unused != null) {
+            unused.close();
+        }
+    }
+
+    private void disconnect() {
         if (loop != null) {
             Line ending = line;
             sending.flush();
@@ -291,6 +324,7 @@ final class MqttLink implements Link {
         private Duration maxSilence = Duration.ZERO;
         private Future<?> checks;
         private final Inlet inlet = site.inlet();
+        private final String server;
         private final MqttMessage connect;
         private final int keepAlive;
         private final boolean notifies;
@@ -301,7 +335,8 @@ final class MqttLink implements Link {
         private boolean wasActive;
         private long activeNanos;
 
-        Line(MqttMessage connect, int keepAlive, boolean notifies) {
+        Line(String server, MqttMessage connect, int keepAlive, boolean notifies) {
+            this.server = server;
             this.notifies = notifies;
             this.connect = connect;
             this.keepAlive = keepAlive;
@@ -448,7 +483,10 @@ final class MqttLink implements Link {
                 context.executor().scheduleAtFixedRate(this::ping, millis / 2, millis / 2, TimeUnit.MILLISECONDS);
             }
             timer.restart();
-            sending.connected(channel, ack, timer);
+            // Session Present does not tell a node of the same cluster from another broker that has an old session
+            boolean isResumed = ack.isSessionPresent() && (sessionServer.isEmpty() || sessionServer.equals(server));
+            sessionServer = server;
+            sending.connected(channel, ack, isResumed, timer);
             if (handler != null) {
                 sending.limitBytes(new ByteWindow(clock.getAsLong() - activeNanos));
                 handler.connected(channel);
@@ -457,7 +495,7 @@ final class MqttLink implements Link {
                     ? notifications.connected(channel, ack.properties())
                     : CompletableFuture.completedFuture(null);
             receiving
-                    .connected(channel, inlet, ack, isV5 || isPrivate && loops.isUpgraded())
+                    .connected(channel, inlet, ack, isResumed, isV5 || isPrivate && loops.isUpgraded())
                     .runAfterBoth(notified, this::opened);
         }
 

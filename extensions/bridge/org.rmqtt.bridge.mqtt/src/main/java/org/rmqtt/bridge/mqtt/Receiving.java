@@ -128,6 +128,7 @@ final class Receiving implements HeldMessages.Receiver {
 
     /** Unsubscribes from these at the next connection. */
     void remove(Set<String> filters) {
+        removed.clear();
         filters.forEach(filter -> removed.put(0xFFFF - carriers.size() - removed.size(), filter));
     }
 
@@ -157,7 +158,7 @@ final class Receiving implements HeldMessages.Receiver {
 
     /** Subscribes; completes when all answers have come. */
     CompletableFuture<Void> connected(
-            Channel newChannel, Inlet newInlet, MqttConnAckVariableHeader ack, boolean withOptions) {
+            Channel newChannel, Inlet newInlet, MqttConnAckVariableHeader ack, boolean isResumed, boolean withOptions) {
         hasOptions = withOptions;
         hasSubAck = false;
         channel = newChannel;
@@ -173,8 +174,10 @@ final class Receiving implements HeldMessages.Receiver {
         unreleased.values().removeIf(taken -> !taken.isDone() || taken.isCompletedExceptionally());
         unsubscribed.putAll(syncing);
         syncing.clear();
-        if (!ack.isSessionPresent()) {
+        if (!isResumed) {
             beginSession();
+        }
+        if (!ack.isSessionPresent()) {
             removed.clear();
         }
         fetches.connected(channel, ack.isSessionPresent());

@@ -78,7 +78,7 @@ final class Sending {
     private boolean hasExplained;
     private final Qos2Support qos2 = new Qos2Support();
 
-    /** Whether the session there may have QoS 2 identifiers open that an earlier process used. */
+    /** Whether the session there may have QoS 2 identifiers open that an earlier process used, or this one before a failover. */
     private boolean mayHaveLeftovers = true;
 
     // of one connection
@@ -133,7 +133,9 @@ final class Sending {
         return !rules.isEmpty();
     }
 
-    synchronized void connected(Channel newChannel, MqttConnAckVariableHeader ack, ResponseTimer newTimer) {
+    /** Unless the session is resumed from the last connection, all unacknowledged messages are published anew. */
+    synchronized void connected(
+            Channel newChannel, MqttConnAckVariableHeader ack, boolean isResumed, ResponseTimer newTimer) {
         channel = newChannel;
         timer = newTimer;
         writer = new PublishWriter(isV5 || loops.isUpgraded(), site.options().marksLoops());
@@ -168,13 +170,13 @@ final class Sending {
         openExact = 0;
         leftovers = 0;
         alone = null;
-        if (!ack.isSessionPresent()) {
+        if (!isResumed) {
             // a broker may pass a message on only at PUBREL, so PUBREC of a session that is gone says nothing
             flights.values().forEach(flight -> {
                 flight.isKnown = false;
                 flight.isReleased = false;
             });
-            mayHaveLeftovers = false;
+            mayHaveLeftovers = ack.isSessionPresent();
         }
         flights.values().removeIf(flight -> flight.qos.value() > mostQos.value() && !flight.isReleased);
         releaseAbandoned();
@@ -485,7 +487,8 @@ final class Sending {
 
     /** PUBACK, PUBREC or PUBCOMP. */
     synchronized void answered(MqttMessageType type, MqttPubReplyMessageVariableHeader answer) throws IOException {
-        Flight flight = flights.get(answer.messageId());
+        // no message is released while the leftovers are, but one that awaits its retry may have the same identifier
+        Flight flight = type == MqttMessageType.PUBCOMP && leftovers > 0 ? null : flights.get(answer.messageId());
         int code = type == MqttMessageType.PUBCOMP ? 0 : answer.reasonCode() & 0xFF;
         timer.restart();
         if (flight != null) {

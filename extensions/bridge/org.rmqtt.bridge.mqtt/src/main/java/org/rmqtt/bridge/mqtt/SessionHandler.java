@@ -25,7 +25,12 @@ public interface SessionHandler {
 
     /** A connection that sends and receives as the site's settings say. It is not open yet. */
     static Link link(Site site, SessionHandler handler) {
-        return new MqttLink(site, () -> false, System::nanoTime, handler);
+        return new MqttLink(site, () -> false, System::nanoTime, handler, null);
+    }
+
+    /** The same for one of several connections that must reach the same server. The caller ends the attempts of the list. */
+    static Link link(Site site, SessionHandler handler, ServerList servers) {
+        return new MqttLink(site, () -> false, System::nanoTime, handler, servers);
     }
 
     /** The client id, which is also the origin of incoming messages. */

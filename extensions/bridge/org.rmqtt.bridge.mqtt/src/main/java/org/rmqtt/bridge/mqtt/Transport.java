@@ -36,6 +36,11 @@ record Transport(ServerUrl server) {
     /** Servers limit the size of a frame, and a packet may span frames. */
     private static final int FRAME_BYTES = 32 * 1024;
 
+    /** That of one valid server of the key. */
+    static Transport of(String server) {
+        return new Transport(ServerUrl.parse(server).orElseThrow());
+    }
+
     boolean isTls() {
         return server.scheme().matches("tls|ssl|mqtts|wss");
     }

@@ -37,7 +37,7 @@ final class SimulatedUplink {
     private static final long TURN = SECOND / 5;
     private static final int SEGMENT_BYTES = 1400;
 
-    final ModelServer server = new ModelServer(this::seconds);
+    ModelServer server = new ModelServer(this::seconds);
     final LinkDriver driver;
     final MqttLink link;
     final List<String> failures = new ArrayList<>();
@@ -49,6 +49,7 @@ final class SimulatedUplink {
 
     private final long bytesPerSecond;
     private final long delay;
+    private String serverName = "first";
     private EmbeddedChannel near;
     private EmbeddedChannel far;
     private long now;
@@ -125,6 +126,15 @@ final class SimulatedUplink {
         near.close().syncUninterruptibly();
     }
 
+    /** Resets the connection; the next one goes to another server. */
+    void failOver(String name, ModelServer other) {
+        serverName = name;
+        server = other;
+        up.clear();
+        down.clear();
+        reset();
+    }
+
     private void connect() {
         up.clear();
         down.clear();
@@ -153,7 +163,7 @@ final class SimulatedUplink {
         };
         near.freezeTime();
         near.pipeline()
-                .addLast(link.handlers(false, true).toArray(ChannelHandler[]::new))
+                .addLast(link.handlers(serverName, false, true).toArray(ChannelHandler[]::new))
                 .fireChannelActive();
     }
 

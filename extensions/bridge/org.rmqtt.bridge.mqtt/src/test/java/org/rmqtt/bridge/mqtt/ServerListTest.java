@@ -1,0 +1,68 @@
+package org.rmqtt.bridge.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.channels.SocketChannel;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.bridge.settings.MqttServers;
+
+class ServerListTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "a:1, b | a:1 b",
+                "tls://a:1,tls://[::1]:2 | tls://a:1 tls://[::1]:2",
+                "wss://a/mqtt?x=1,2 | wss://a/mqtt?x=1,2",
+                "wss://a/mqtt?x=1,2,WSS://b/mqtt | wss://a/mqtt?x=1,2 WSS://b/mqtt"
+            })
+    void commasSeparateServersExceptInAPath(String list, String servers) {
+        assertThat(MqttServers.isValid(list)).isTrue();
+        assertThat(MqttServers.split(list)).containsExactly(servers.split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,", ",tcp://a", "a,,b", "a, http://b", "a, tcp://user@b", "a b"})
+    void everyServerMustBeValid(String list) {
+        assertThat(MqttServers.isValid(list)).isFalse();
+    }
+
+    @Test
+    void itStaysWithAServerUntilAnAttemptFails() throws Exception {
+        try (ServerSocket one = listen();
+                ServerSocket other = listen();
+                SocketChannel refusing =
+                        SocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            String list = "server=127.0.0.1:%d, 127.0.0.1:%d, 127.0.0.1:%d"
+                    .formatted(refusing.socket().getLocalPort(), one.getLocalPort(), other.getLocalPort());
+            ServerList servers = new ServerList(new SimulatedUplink(1000, 10, list).driver.site);
+
+            assertThat(connect(servers)).isEqualTo(one.getLocalPort());
+            assertThat(connect(servers)).as("in the same attempt").isEqualTo(one.getLocalPort());
+            servers.endAttempt();
+            assertThat(connect(servers)).isEqualTo(other.getLocalPort());
+            servers.succeeded();
+            servers.endAttempt();
+            assertThat(connect(servers)).isEqualTo(other.getLocalPort());
+            servers.endAttempt();
+            assertThat(connect(servers)).isEqualTo(one.getLocalPort());
+        }
+    }
+
+    private static ServerSocket listen() throws IOException {
+        return new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+    }
+
+    private static int connect(ServerList servers) throws IOException, InterruptedException {
+        try (SocketChannel channel = servers.connect()) {
+            return channel.socket().getPort();
+        }
+    }
+}
