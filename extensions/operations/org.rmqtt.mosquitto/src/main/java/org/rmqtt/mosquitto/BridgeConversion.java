@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.mqtt.TopicLine;
@@ -228,14 +229,21 @@ final class BridgeConversion {
     private String server() {
         Option address =
                 bridge.get("address", "addresses").orElseThrow(() -> connection.invalid("the bridge has no address"));
-        if (!address.word(1).isEmpty()) {
-            output.omissions.add(address.describe("only the first address is used"));
+        if (!address.word(1).isEmpty() && !bridge.flag("round_robin", false)) {
+            output.omissions.add(
+                    address.describe(
+                            "after a failover the bridge stays with its server, as with round_robin true, and does not return to the first"));
         }
         boolean isTls = bridge.flag("bridge_tls_use_os_certs", false)
                 || bridge.get("bridge_cafile", "bridge_capath", "bridge_psk").isPresent();
-        // Mosquitto writes an IPv6 address without brackets, and always with a port
-        String first = address.word(0).contains(":") ? address.word(0) : address.word(0) + ":1883";
-        return (isTls ? "tls://" : "tcp://") + first.replaceFirst("^([^\\[]*:.*):(\\d+)$", "[$1]:$2");
+        return Stream.iterate(0, index -> index == 0 || !address.word(index).isEmpty(), index -> index + 1)
+                .map(index -> (isTls ? "tls://" : "tcp://") + hostAndPort(address.word(index)))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** Mosquitto writes an IPv6 address without brackets, and always with a port. */
+    private static String hostAndPort(String address) {
+        return address.contains(":") ? address.replaceFirst("^([^\\[]*:.*):(\\d+)$", "[$1]:$2") : address + ":1883";
     }
 
     private static String topic(Option option) {

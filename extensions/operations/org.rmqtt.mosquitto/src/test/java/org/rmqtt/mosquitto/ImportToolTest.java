@@ -234,6 +234,14 @@ class ImportToolTest {
     }
 
     @Test
+    void aBridgeGetsAllItsAddresses() throws IOException {
+        assertThat(run("connection up;addresses a:1884 b ::1:1885 # spare;round_robin true;topic # out"))
+                .isZero();
+        assertThat(written("plugins/rmqtt-bridge-egress-mqtt.toml"))
+                .contains("server = \"tcp://a:1884, tcp://b:1883, tcp://[::1]:1885\"");
+    }
+
+    @Test
     void theDefaultFileOfTheContainerImageIsConverted() throws IOException {
         assertThat(
                         run(
