@@ -2,6 +2,7 @@ package org.rmqtt.bridge.kafka;
 
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
@@ -11,7 +12,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** What an error in sending a record says about that record. */
 enum KafkaError {
-    /** Kafka will never accept this record. */
+    /** Kafka will never accept this record, or another one of its batch, or so many of them in one batch. */
     MESSAGE,
     /** Kafka accepts nothing for this topic until an operator acts. */
     TOPIC,
@@ -27,7 +28,8 @@ enum KafkaError {
     static KafkaError of(Throwable failure) {
         if (failure instanceof RecordTooLargeException
                 || failure instanceof RecordBatchTooLargeException
-                || failure instanceof InvalidRecordException) {
+                || failure instanceof InvalidRecordException
+                || isBesideInvalidRecord(failure)) {
             return MESSAGE;
         }
         if (failure instanceof InvalidTopicException
@@ -47,5 +49,11 @@ enum KafkaError {
             return MISSING;
         }
         return of(failure.getCause()) == TOPIC ? TOPIC : NO_METADATA;
+    }
+
+    /** The producer has no exception class for this. */
+    private static boolean isBesideInvalidRecord(Throwable failure) {
+        return failure instanceof KafkaException
+                && String.valueOf(failure.getMessage()).contains("because it was part of a batch");
     }
 }

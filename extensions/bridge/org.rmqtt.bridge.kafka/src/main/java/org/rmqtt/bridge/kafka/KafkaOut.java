@@ -14,6 +14,7 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.time.BrokerTime;
+import org.rmqtt.bridge.BatchSplitter;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.MissingDestinations;
@@ -35,6 +36,7 @@ final class KafkaOut implements Link {
     private ClientProperties properties;
     private KafkaProducer<byte[], byte[]> producer;
     private TopicSender sender;
+    private BatchSplitter splitter;
     private String lastLegal = "-";
 
     KafkaOut(Site site) {
@@ -83,6 +85,7 @@ final class KafkaOut implements Link {
 
         producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         sender = new TopicSender(site, producer, probe, missing);
+        splitter = new BatchSplitter(site);
     }
 
     @Override
@@ -104,13 +107,14 @@ final class KafkaOut implements Link {
                             .getBytes(UTF_8));
             headers.add("time", Long.toString(System.currentTimeMillis()).getBytes(UTF_8));
         }
-        sender.send(
-                new TopicSender.Outgoing(parcel, record, !entry.topic.names().isEmpty()));
+        boolean isTemplated = !entry.topic.names().isEmpty();
+        splitter.send(topic, parcel, delivery -> sender.send(new TopicSender.Outgoing(delivery, record, isTemplated)));
         return true;
     }
 
     @Override
     public void flush() throws Exception {
+        splitter.flush();
         sender.retry();
     }
 

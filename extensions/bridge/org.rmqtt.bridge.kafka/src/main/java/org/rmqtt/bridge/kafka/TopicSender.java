@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.rmqtt.bridge.BatchSplitter.Delivery;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.MissingDestinations;
-import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 
@@ -26,7 +26,7 @@ final class TopicSender {
     private static final long EAGER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The topic of a templated record depends on the message, so a publisher may have made it up. */
-    record Outgoing(Parcel parcel, ProducerRecord<byte[], byte[]> record, boolean isTemplated) {}
+    record Outgoing(Delivery delivery, ProducerRecord<byte[], byte[]> record, boolean isTemplated) {}
 
     private static final class Waiting {
         final Deque<Outgoing> records = new ArrayDeque<>();
@@ -96,9 +96,12 @@ final class TopicSender {
         producer.send(outgoing.record, (stored, failure) -> {
             KafkaError error = KafkaError.of(failure);
             if (failure == null) {
-                outgoing.parcel.delivered();
+                outgoing.delivery.delivered();
+            } else if (error == KafkaError.MESSAGE && Thread.currentThread() != thread) {
+                // the server's response; the producer's own checks concern one record, and fail on the calling thread
+                outgoing.delivery.batchRefused(Words.of(failure));
             } else if (error == KafkaError.MESSAGE || error == KafkaError.TOPIC && outgoing.isTemplated) {
-                outgoing.parcel.refused(Words.of(failure));
+                outgoing.delivery.refused(Words.of(failure));
             } else if (Thread.currentThread() == thread) {
                 rejection = failure;
             } else {
@@ -128,7 +131,7 @@ final class TopicSender {
         missing.missed(destination);
         String why = "Kafka has no " + destination + (impossible == null ? "" : ": " + Words.of(impossible));
         if (outgoing.isTemplated && (impossible != null || missing.isOverdue(destination))) {
-            outgoing.parcel.refused(why);
+            outgoing.delivery.refused(why);
             return true;
         }
         topic.trouble = System.nanoTime() - topic.sinceNanos < EAGER_NANOS ? "" : why;

@@ -3,6 +3,7 @@ package org.rmqtt.bridge.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,15 @@ class KafkaErrorTest {
     })
     void permanentErrors(Errors error, KafkaError expected) {
         assertThat(KafkaError.of(error.exception())).isEqualTo(expected);
+    }
+
+    @Test
+    void theNeighborOfAnInvalidRecordIsNoConnectionError() {
+        assertThat(
+                        KafkaError.of(
+                                new KafkaException(
+                                        "Failed to append record because it was part of a batch which had one more more invalid records")))
+                .isEqualTo(KafkaError.MESSAGE);
     }
 
     @Test

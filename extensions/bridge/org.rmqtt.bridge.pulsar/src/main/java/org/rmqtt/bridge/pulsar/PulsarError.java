@@ -4,7 +4,7 @@ import org.apache.pulsar.client.api.PulsarClientException;
 
 /** What an error in creating a producer or in sending says about the message. */
 enum PulsarError {
-    /** Pulsar will never accept this message. */
+    /** Pulsar will never accept this message, or the batch that had it. */
     MESSAGE,
     /** Pulsar accepts nothing for this topic until an operator acts. */
     TOPIC,

@@ -21,6 +21,7 @@ import org.apache.pulsar.client.api.ProducerAccessMode;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.time.BrokerTime;
+import org.rmqtt.bridge.BatchSplitter;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
@@ -51,6 +52,8 @@ final class PulsarOut extends PulsarLink {
     /** Producers whose topic has been closed to them. Any thread adds. */
     private final Queue<Producer<byte[]>> failed = new ConcurrentLinkedQueue<>();
 
+    private BatchSplitter splitter;
+
     PulsarOut(Site site) {
         super(site);
         entries = site.settings().tables("entries").stream()
@@ -74,6 +77,7 @@ final class PulsarOut extends PulsarLink {
     @Override
     public void begin() throws Exception {
         producers.clear();
+        splitter = new BatchSplitter(site);
         for (int i = 0; i < entries.size(); i++) {
             if (entries.get(i).topic.names().isEmpty()) {
                 producer(new Target(i, entries.get(i).table.text("remote.topic")));
@@ -116,9 +120,15 @@ final class PulsarOut extends PulsarLink {
     @Override
     public boolean send(Parcel parcel) throws Exception {
         Entry entry = entries.get(parcel.route());
-        Producer<byte[]> producer =
-                producer(new Target(parcel.route(), entry.topic.fill(name -> UNFIT.matcher(parcel.value(name))
-                        .replaceAll("-"))));
+        String topic =
+                entry.topic.fill(name -> UNFIT.matcher(parcel.value(name)).replaceAll("-"));
+        splitter.send(topic, parcel, delivery -> send(parcel, topic, delivery));
+        return true;
+    }
+
+    private void send(Parcel parcel, String topic, BatchSplitter.Delivery delivery) throws Exception {
+        Entry entry = entries.get(parcel.route());
+        Producer<byte[]> producer = producer(new Target(parcel.route(), topic));
         TypedMessageBuilder<byte[]> message = producer.newMessage()
                 .value(parcel.payload())
                 .eventTime(BrokerTime.toSystem(parcel.message().createdMillis()));
@@ -135,27 +145,27 @@ final class PulsarOut extends PulsarLink {
         Inlet its = inlet;
         message.sendAsync().whenComplete((id, failure) -> {
             if (failure == null) {
-                parcel.delivered();
+                delivery.delivered();
             } else if (PulsarError.ofSend(failure) == PulsarError.MESSAGE) {
-                parcel.refused(Words.of(failure));
+                delivery.batchRefused(Words.of(failure));
             } else if (PulsarError.ofSend(failure) == PulsarError.TOPIC
                     && !entry.topic.names().isEmpty()) {
                 failed.add(producer);
-                parcel.refused(Words.of(failure));
+                delivery.refused(Words.of(failure));
             } else {
                 its.fail(PulsarError.isLimit(failure) ? new UnavailableException(Words.of(failure)) : failure);
             }
         });
-        return true;
     }
 
     @Override
-    public void flush() {
+    public void flush() throws Exception {
         for (Producer<byte[]> producer = failed.poll(); producer != null; producer = failed.poll()) {
             if (producers.values().remove(producer)) {
                 producer.closeAsync();
             }
         }
+        splitter.flush();
     }
 
     private static String orderingKey(Entry entry, Parcel parcel) {
