@@ -465,6 +465,14 @@ class BackupAndRestoreTest {
     }
 
     @Test
+    void aBackupNamesAPasswordFileThatIsLost() throws Exception {
+        write("old/passwd.loaded", "ada");
+        Files.delete(path("old/passwd"));
+
+        assertThat(run(BACKUP)).contains("Not archived: @/old/passwd is missing");
+    }
+
+    @Test
     void aRestoredPasswordFileDoesNotLookEdited() throws Exception {
         run(BACKUP);
         write("old/passwd", "ada:hash\nbob:hash");

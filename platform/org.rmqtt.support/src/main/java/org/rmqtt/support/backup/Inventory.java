@@ -176,6 +176,8 @@ public final class Inventory {
                     .forEach((below, file) -> addIfReadable(Manifest.CONFIG + name + "/" + below, file));
         } else if (Files.exists(path)) {
             notes.add("Not archived: " + path + " is not readable");
+        } else if (Files.exists(path.resolveSibling(name + ".loaded"))) {
+            notes.add("Not archived: " + path + " is missing, although the node has loaded users from it");
         }
     }
 

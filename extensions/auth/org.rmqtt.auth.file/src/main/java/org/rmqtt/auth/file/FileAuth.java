@@ -99,6 +99,9 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     /** Why they could not be removed there; empty if nothing has failed. */
     private volatile String persistFailure = "";
 
+    /** The alarm about a password file that has disappeared; empty if there is none. */
+    private volatile String fileLoss = "";
+
     private final FileAuthorizer authorizer = new FileAuthorizer();
     private final List<ServiceRegistration<ConfigScope>> scopes;
 
@@ -209,7 +212,15 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
                     users == null
                             ? "no users are loaded (add one with rmqttd passwd)"
                             : "the previous users remain in effect");
+            checkFileLoss();
         }
+    }
+
+    private void checkFileLoss() {
+        fileLoss = withdrawn().isFileLost()
+                ? "The password file " + file.path() + " is missing or unreadable, so a restart or a backup loses its"
+                        + " users. Restore it, or create an empty one"
+                : "";
     }
 
     /** Reads the file, and persists those of the changes that it does not have. */
@@ -221,6 +232,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             }
         });
         overrides.put(changes, parsed);
+        checkFileLoss();
         unpersisted.removeAll(changes.keySet());
         unwritten.keySet().removeAll(changes.keySet());
         if (unpersisted.isEmpty()) {
@@ -565,7 +577,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     @Override
     public List<Condition> conditions() {
-        return Stream.of(Map.entry("acl_file", authorizer.rejection()), Map.entry("password_file", persistFailure))
+        return Stream.of(Map.entry("acl_file", authorizer.rejection()), Map.entry("password_file", persistFailure.isEmpty() ? fileLoss : persistFailure))
                 .filter(problem -> !problem.getValue().isEmpty())
                 .map(problem -> new Condition(AlarmKind.CONFIGURATION, problem.getKey(), problem.getValue()))
                 .toList();

@@ -128,6 +128,15 @@ final class WithdrawnPasswords {
         return !digests(file.readIfPresent()).containsAll(read(LOADED));
     }
 
+    /** Whether the password file had entries when the node last read it, and cannot be read now. */
+    boolean isFileLost() {
+        try {
+            return !Files.isReadable(file.path()) && !read(LOADED).isEmpty();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
     /** A directory may have become read-only, or writable, so both places count. */
     private Set<String> read(String suffix) throws IOException {
         Set<String> digests = new LinkedHashSet<>();

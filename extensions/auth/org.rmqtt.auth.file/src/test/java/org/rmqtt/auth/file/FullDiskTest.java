@@ -45,6 +45,21 @@ class FullDiskTest {
     }
 
     @Test
+    void aLostPasswordFileRaisesAnAlarmAlsoAfterARestart() throws IOException {
+        Path aside = Files.move(passwd, directory.resolve("aside"));
+        auth.modified(Map.of("password_file", passwd.toString()));
+        assertThat(auth.conditions()).singleElement().asString().contains(passwd + " is missing");
+
+        auth.deactivate();
+        auth = TestAuth.start(directory, passwd);
+        assertThat(auth.conditions()).hasSize(1);
+
+        Files.move(aside, passwd);
+        auth.modified(Map.of("password_file", passwd.toString()));
+        assertThat(auth.conditions()).isEmpty();
+    }
+
+    @Test
     void aRemovalTakesEffectAtOnceAndIsPersistedLater() throws IOException {
         Path obstacle = failWrites(passwd);
         failWrites(overrides);
