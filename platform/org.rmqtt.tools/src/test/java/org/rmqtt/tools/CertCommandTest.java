@@ -415,7 +415,7 @@ class CertCommandTest {
         cert(0, "issue DIR device pump");
         Files.createDirectories(root.resolve("crl.pem.new/obstacle"));
 
-        assertThat(cert(1, "revoke DIR pump")).contains("still valid", "crl.pem");
+        assertThatThrownBy(() -> cert(1, "revoke DIR pump")).hasMessageContainingAll("still valid", "crl.pem");
     }
 
     @Test

@@ -145,7 +145,9 @@ class BackupIT {
 
             ofNode = files(directory.resolve("old/data"));
             assertThat(download(broker, TOKEN)).isEqualTo(200);
-            assertThat(rmqttd("backup node.zip --data-dir old/data")).contains("Also archived: ").containsPattern("log index [1-9]");
+            assertThat(rmqttd("backup node.zip --data-dir old/data"))
+                    .contains("Also archived: ")
+                    .containsPattern("log index [1-9]");
         }
 
         List<String> entries = entries("node.zip");

@@ -252,7 +252,8 @@ public final class Inventory {
 
     /** Says how recent the cluster state is, if there is one. */
     public Optional<String> logPosition() throws IOException {
-        return LogPosition.describe(entries.keySet(), name -> Files.readAllBytes(Objects.requireNonNull(entries.get(name))));
+        return LogPosition.describe(
+                entries.keySet(), name -> Files.readAllBytes(Objects.requireNonNull(entries.get(name))));
     }
 
     public boolean isOfCluster() {

@@ -577,7 +577,9 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     @Override
     public List<Condition> conditions() {
-        return Stream.of(Map.entry("acl_file", authorizer.rejection()), Map.entry("password_file", persistFailure.isEmpty() ? fileLoss : persistFailure))
+        return Stream.of(
+                        Map.entry("acl_file", authorizer.rejection()),
+                        Map.entry("password_file", persistFailure.isEmpty() ? fileLoss : persistFailure))
                 .filter(problem -> !problem.getValue().isEmpty())
                 .map(problem -> new Condition(AlarmKind.CONFIGURATION, problem.getKey(), problem.getValue()))
                 .toList();

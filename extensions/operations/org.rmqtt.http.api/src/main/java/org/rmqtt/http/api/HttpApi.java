@@ -333,7 +333,8 @@ public final class HttpApi implements ConfigurationListener {
                 this::refreshAccess,
                 List.of(tokens.file(), logins.accountFile()));
         marker = new AuthenticationMarker(data, () -> tokens.areRequired() || logins.requiresLogin());
-        accessFiles = new AccessFileWatch(tokens.file().path(), logins.accountFile().path());
+        accessFiles =
+                new AccessFileWatch(tokens.file().path(), logins.accountFile().path());
         gate = new ApiGate(
                 tokens,
                 () -> logins.requiresLogin() || marker.areCredentialsLost(),

@@ -62,7 +62,7 @@ public final class PeerWatch {
     private Finding unresponsive(long node) {
         String route = queries.address(node)
                 .map(address -> ": requests from node " + queries.self() + " to its node port " + address
- + " fail, or its rmqtt-http-api is stopped")
+                        + " fail, or its rmqtt-http-api is stopped")
                 .orElse("");
         return new Finding(AlarmKind.NODE, String.valueOf(node), "node " + node + " is not responding" + route);
     }
