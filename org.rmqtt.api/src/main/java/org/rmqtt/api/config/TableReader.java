@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Turns flat properties into tables, and collects what is wrong with them. For one use. */
 final class TableReader {
@@ -35,6 +36,14 @@ final class TableReader {
             }
         });
         Table settings = table("", root, values);
+        if (root.expandsVariables()) {
+            List<String> disabled = disabledTables(settings).toList();
+            new TreeMap<>(properties).forEach((path, written) -> {
+                if (written instanceof String text && disabled.stream().noneMatch(path::startsWith)) {
+                    warnOfUnsetVariables(path, text);
+                }
+            });
+        }
         if (isValid()) {
             requireKeys(settings);
         }
@@ -85,6 +94,29 @@ final class TableReader {
         return expanded.isEmpty() ? null : expanded;
     }
 
+    private void warnOfUnsetVariables(String path, String text) {
+        VARIABLE.matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .distinct()
+                .filter(name -> System.getenv(name) == null)
+                .forEach(name -> findings.add(new Finding(
+                        path,
+                        Finding.Kind.WARNING,
+                        path + ": the environment variable " + name + " is not set, and expands to an empty string")));
+    }
+
+    /** The paths of the tables that are switched off. */
+    private static Stream<String> disabledTables(Table parent) {
+        return parent.schema().lists().keySet().stream()
+                .flatMap(list -> parent.tables(list).stream())
+                .flatMap(table -> isDisabled(table) ? Stream.of(table.path()) : disabledTables(table));
+    }
+
+    private static boolean isDisabled(Table table) {
+        return table.declares(ENABLE) && table.text(ENABLE).equals("false");
+    }
+
     static String shown(String path, Object value) {
         return KeyCatalog.isSecret(path, value)
                 ? "..."
@@ -123,7 +155,7 @@ final class TableReader {
     private void requireKeys(Table parent) {
         parent.schema().lists().forEach((list, schema) -> {
             for (Table table : parent.tables(list)) {
-                if (!table.declares(ENABLE) || !table.text(ENABLE).equals("false")) {
+                if (!isDisabled(table)) {
                     schema.keys().stream().filter(DeclaredKey::isRequired).forEach(key -> require(table, key));
                     requireKeys(table);
                 }

@@ -299,7 +299,13 @@ public final class ConfigCheck {
             }
         }
         line("errors: " + errors + ", warnings: " + warnings);
-        return errors > 0 ? 2 : Math.min(warnings, 1);
+        return errors > 0 ? 2 : problems.stream().anyMatch(ConfigCheck::failsWithWarning) ? 1 : 0;
+    }
+
+    /** The warning about an unset variable is new in this release, and a configuration that passed before an upgrade still passes. */
+    private static boolean failsWithWarning(Problem problem) {
+        return problem.severity() == Problem.Severity.WARNING
+                && !problem.text().endsWith(" is not set, and expands to an empty string");
     }
 
     /** What a file has does not steer the terminal. */

@@ -225,7 +225,9 @@ class PluginCatalogTest {
         assertThat(loaded.problems())
                 .extracting(Problem::text)
                 .containsExactly(
+                        "f:1: queue.max_workers: the environment variable NO SUCH is not set, and expands to an empty string",
                         "f:2: laddr = ${env:NO SUCH}a: it must be " + new ValueType.Address().allowed(),
+                        "f:2: laddr: the environment variable NO SUCH is not set, and expands to an empty string",
                         "f:3: ladr is not a known key; did you mean laddr?");
     }
 

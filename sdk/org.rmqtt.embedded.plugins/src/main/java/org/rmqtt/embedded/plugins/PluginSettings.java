@@ -8,6 +8,7 @@ import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.support.toml.TomlFile;
 import org.rmqtt.support.toml.TomlLiteral;
+import org.slf4j.LoggerFactory;
 
 /** Converts a plug-in's TOML to component properties. An unknown key is an error, because nobody reads the log of a test. */
 final class PluginSettings {
@@ -33,7 +34,9 @@ final class PluginSettings {
 
     private static Map<String, Object> check(ShippedPlugin plugin, KeySchema schema, Map<String, Object> values) {
         for (Finding finding : schema.read(values).findings()) {
-            if (finding.kind() != Finding.Kind.IGNORED) {
+            if (finding.kind() == Finding.Kind.WARNING) {
+                LoggerFactory.getLogger(PluginSettings.class).warn("{}: {}", plugin.pluginName(), finding.text());
+            } else if (finding.kind() != Finding.Kind.IGNORED) {
                 throw new IllegalArgumentException(plugin.pluginName() + ": " + finding.text());
             }
         }

@@ -2,6 +2,7 @@ package org.rmqtt.itest.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.config.DeclaredKey;
+import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.bridge.mqtt.TopicLine;
@@ -89,6 +91,20 @@ class BridgeKeysIT {
                 "bridges.0.enable", true, "bridges.0.server", "a", "bridges.1.enable", true, "bridges.1.server", "b");
         assertThatThrownBy(schema("rmqtt-bridge-egress-mqtt").read(both)::usable)
                 .hasMessage("bridges.1.name: duplicate bridge name default");
+    }
+
+    @Test
+    void anEnabledBridgeIsWarnedOfAVariableThatIsNotSet() {
+        assertThat(read("0.password", "${ENV:NO SUCH}${ENV:PATH}").findings())
+                .extracting(Finding::kind, Finding::text)
+                .containsExactly(
+                        tuple(
+                                Finding.Kind.WARNING,
+                                "bridges.0.password: the environment variable NO SUCH is not set, and expands to an empty string"));
+        assertThat(schema("rmqtt-bridge-egress-mqtt")
+                        .read(Map.of("bridges.0.enable", false, "bridges.0.password", "${ENV:NO SUCH}"))
+                        .findings())
+                .isEmpty();
     }
 
     @Test
