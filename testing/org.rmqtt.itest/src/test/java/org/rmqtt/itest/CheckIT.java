@@ -75,7 +75,9 @@ class CheckIT {
 
     @Test
     void anUnsetVariableIsNamedAndDoesNotChangeTheExitCode() throws Exception {
-        write("plugins/rmqtt-link.toml", "[[links]]\nname = 'a'\nserver = 'hub'\npassword = '${ENV:NO_SUCH}'\nout = ['t']");
+        write(
+                "plugins/rmqtt-link.toml",
+                "[[links]]\nname = 'a'\nserver = 'hub'\npassword = '${ENV:NO_SUCH}'\nout = ['t']");
         assertThat(check(0, write("rmqtt.toml", "plugins.default_startups = ['rmqtt-link']")))
                 .contains("rmqtt-link.toml:4: links.0.password: the environment variable NO_SUCH is not set");
     }

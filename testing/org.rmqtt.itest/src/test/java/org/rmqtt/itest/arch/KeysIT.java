@@ -217,6 +217,7 @@ class KeysIT {
                     .allSatisfy(file -> {
                         String text = Files.readString(file)
                                 .replace("enable = false", "enable = true")
+                                .replaceAll("\\$\\{ENV:\\w+}", "secret")
                                 .replaceAll("(?m)^#(?=\\w)", "");
                         Section keys =
                                 withPulsar.of(file.getFileName().toString().replace(".toml", ""));
