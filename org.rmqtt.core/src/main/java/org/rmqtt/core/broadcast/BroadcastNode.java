@@ -134,6 +134,12 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
                     .await(
                             OwnNode.all(begun.peers().map(peer -> peer.met)),
                             begun.terms().downTimeout().toMillis());
+            // a message that is stamped before the node has the cluster's time would have the wrong age
+            host.env()
+                    .await(
+                            CompletableFuture.supplyAsync(begun::measureClocks, host.thread())
+                                    .thenCompose(measured -> measured),
+                            PeerNode.PATIENCE_MILLIS);
         }
     }
 

@@ -85,12 +85,22 @@ final class Mesh implements PeerListener, BroadcastGroups {
                         .build()
                         .toByteArray()));
         host.cluster().shareClock(network);
-        clockTicks = host.thread().scheduleWithFixedDelay(this::measureClocks, 0, 1, TimeUnit.SECONDS);
+        clockTicks = host.thread()
+                .scheduleWithFixedDelay(
+                        () -> {
+                            var unused = measureClocks();
+                        },
+                        0,
+                        1,
+                        TimeUnit.SECONDS);
         ticks = host.thread().scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void measureClocks() {
-        peers().filter(PeerNode::isUp).forEach(peer -> host.cluster().measureClock(network, peer.id));
+    /** Completes when the reachable nodes have told their time, or after a second. */
+    CompletableFuture<?> measureClocks() {
+        return CompletableFuture.allOf(peers().filter(PeerNode::isUp)
+                .map(peer -> host.cluster().measureClock(network, peer.id))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** Takes other terms, and the peers that the network has now. */

@@ -296,8 +296,8 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     }
 
     /** Synchronizes the broker's time with a node of a broadcast cluster. Call it once a second. */
-    public void measureClock(PeerNetwork network, long node) {
-        witnesses.measure(network, node);
+    public CompletableFuture<?> measureClock(PeerNetwork network, long node) {
+        return witnesses.measure(network, node);
     }
 
     /** A log is there that has caught up: this node joins, or goes on in the place that it has kept. */

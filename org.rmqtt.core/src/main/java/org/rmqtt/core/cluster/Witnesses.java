@@ -72,17 +72,20 @@ final class Witnesses {
     void onHeartbeat(long node, HeartbeatProto heartbeat) {
         PeerNetwork current = network;
         if (heartbeat.getWallMillis() != 0 && !clock.confirm(node, heartbeat.getWallMillis()) && current != null) {
-            measure(current, node);
+            measureOnce(current, node);
         }
         storage.witness(node, new StorageIdentity.Version(heartbeat.getStore(), heartbeat.getStoreVersion()));
     }
 
-    /** Measures a node's clock, unless a measurement is in flight; any thread. */
-    void measure(PeerNetwork current, long node) {
+    private void measureOnce(PeerNetwork current, long node) {
         if (measuring.add(node)) {
-            ask(current, node, clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS))
-                    .whenComplete((witness, failure) -> measuring.remove(node));
+            measure(current, node).whenComplete((witness, failure) -> measuring.remove(node));
         }
+    }
+
+    /** Completes when a node's clock has been measured, or after a timeout. */
+    CompletableFuture<?> measure(PeerNetwork current, long node) {
+        return ask(current, node, clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS));
     }
 
     /** Asks all other nodes. Completes when each has answered or failed, or after a timeout; later answers are ignored.

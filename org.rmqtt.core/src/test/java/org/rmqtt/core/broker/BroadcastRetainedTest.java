@@ -8,6 +8,8 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.env.ClockCheckpoint;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.retain.RetainedMessages;
 
 /** Retained messages that are only on disk, in a broadcast cluster. */
@@ -25,6 +27,21 @@ class BroadcastRetainedTest {
                 origin,
                 System.currentTimeMillis(),
                 number);
+    }
+
+    /** Versions and ages are broker time. */
+    @Test
+    void nodesWithDifferentClockOffsetsConverge() {
+        try (TestMesh mesh = new TestMesh(2)) {
+            mesh.leave(2);
+            ClusterClock second = (ClusterClock) mesh.brokers.broker(2).env();
+            second.forgetPeers();
+            second.restore(new ClockCheckpoint(0, 3_600_000));
+
+            mesh.join(2);
+
+            until("node 2 has the time of node 1", () -> second.clockCorrectionMillis() == 0);
+        }
     }
 
     @Test

@@ -106,7 +106,7 @@ final class TestMesh implements AutoCloseable {
     private final class Port implements PeerNetwork {
         private final long id;
         private volatile PeerListener listener;
-        private volatile Function<Question, CompletionStage<byte[]>> answerer;
+        private final Map<String, Function<Question, CompletionStage<byte[]>>> answerers = new ConcurrentHashMap<>();
 
         Port(long id) {
             this.id = id;
@@ -150,7 +150,7 @@ final class TestMesh implements AutoCloseable {
         @Override
         public CompletionStage<byte[]> ask(long node, String subject, byte[] question) {
             CompletableFuture<byte[]> answer = reach(node)
-                    .map(other -> other.answerer)
+                    .map(other -> other.answerers.get(subject))
                     .map(other -> other.apply(new Question(id, question)).toCompletableFuture())
                     .orElseGet(() -> CompletableFuture.failedFuture(new IOException("no way")));
             watch(node, ports.get(node), answer);
@@ -169,7 +169,7 @@ final class TestMesh implements AutoCloseable {
 
         @Override
         public void answerLater(String subject, Function<Question, CompletionStage<byte[]>> newAnswerer) {
-            answerer = newAnswerer;
+            answerers.compute(subject, (key, old) -> newAnswerer);
         }
     }
 }

@@ -86,7 +86,7 @@ abstract class BroadcastScenario extends ClusterScenario {
         private final long id;
         private final SimExecutor thread;
         private PeerListener listener;
-        private Function<Question, CompletionStage<byte[]>> answerer;
+        private final Map<String, Function<Question, CompletionStage<byte[]>>> answerers = new HashMap<>();
 
         Port(long id) {
             this.id = id;
@@ -140,12 +140,12 @@ abstract class BroadcastScenario extends ClusterScenario {
             if (!deliver(node, arrived::complete)) {
                 arrived.completeExceptionally(new IOException("node " + node + " is unreachable"));
             }
-            return arrived.thenCompose(other -> other.answerer.apply(new Question(id, question)));
+            return arrived.thenCompose(other -> other.answerers.get(subject).apply(new Question(id, question)));
         }
 
         @Override
         public void answerLater(String subject, Function<Question, CompletionStage<byte[]>> newAnswerer) {
-            answerer = newAnswerer;
+            answerers.put(subject, newAnswerer);
         }
     }
 }
