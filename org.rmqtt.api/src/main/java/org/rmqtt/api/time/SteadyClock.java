@@ -1,5 +1,6 @@
 package org.rmqtt.api.time;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
@@ -40,7 +41,7 @@ public final class SteadyClock {
 
     /** The time in milliseconds. */
     public long millis() {
-        Anchor last = anchor.get();
+        Anchor last = latest();
         long system = systemMillis.getAsLong();
         if (isValid(last, system)) {
             return system + last.offset();
@@ -51,13 +52,17 @@ public final class SteadyClock {
 
     /** How far this clock is ahead of the system clock. It changes only with a step or {@link #setOffsetMillis}. */
     public long offsetMillis() {
-        Anchor last = anchor.get();
+        Anchor last = latest();
         return (isValid(last, systemMillis.getAsLong()) ? last : update()).offset();
     }
 
     /** Sets the clock, at a start or to the time of a cluster. This changes every age. */
     public void setOffsetMillis(long offset) {
         anchor.set(measure(true, offset));
+    }
+
+    private Anchor latest() {
+        return Objects.requireNonNull(anchor.get());
     }
 
     /** An anchor is replaced regularly, so that drift between the two clocks does not add up to a step. */
@@ -69,7 +74,7 @@ public final class SteadyClock {
 
     private Anchor update() {
         while (true) {
-            Anchor last = anchor.get();
+            Anchor last = latest();
             Anchor now = measure(false, 0);
             long suspended = last.suspended();
             long offset = last.offset();
