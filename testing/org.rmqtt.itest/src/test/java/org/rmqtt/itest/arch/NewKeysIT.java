@@ -142,6 +142,15 @@ class NewKeysIT {
     }
 
     @Test
+    void aClockOffsetIsARisk() throws IOException {
+        Files.writeString(data.resolve("clock"), "system=+1\noffset=-0000000000000059000\n");
+        assertThat(risks("")).isEmpty();
+
+        Files.writeString(data.resolve("clock"), "system=+1\noffset=-0000000000003600000\n");
+        assertThat(risks("")).singleElement().asString().contains("3600 s", "earlier;");
+    }
+
+    @Test
     void anOverriddenValueIsFoundInItsSource() throws IOException {
         Map<String, String> environment = Map.of("RMQTT_PLUGIN_RMQTT_WEB_HOOK_URLS", "file:///alarms.log");
 
