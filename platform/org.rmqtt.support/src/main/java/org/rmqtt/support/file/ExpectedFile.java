@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,20 +17,35 @@ public final class ExpectedFile {
     private final Path file;
     private final Path marker;
     private final String consequence;
-    private volatile boolean isLost;
+    private final BooleanSupplier hasReplicas;
 
-    /** {@code consequence} says what the loss does, as in "its bans no longer apply". */
-    public ExpectedFile(Path file, String consequence) {
+    /** A file that returns later is not read, so its content stays lost. */
+    private final boolean wasMissingAtStart;
+
+    private volatile boolean isLost;
+    private volatile boolean isAccepted;
+
+    /**
+     * To be created before the file is written. Blocks.
+     *
+     * @param consequence what the loss does, as in "its bans no longer apply"
+     * @param hasReplicas whether the node gets the content from other nodes
+     */
+    public ExpectedFile(Path file, String consequence, BooleanSupplier hasReplicas) {
         this.file = file;
+        this.hasReplicas = hasReplicas;
         this.marker = file.resolveSibling(file.getFileName() + ".expected");
         this.consequence = consequence;
+        wasMissingAtStart = Files.exists(marker) && Files.notExists(file);
     }
 
     /** Inspects the file; to be called at the start, and periodically. Blocks. */
     public void check() {
         boolean wasLost = isLost;
         boolean isExpected = Files.exists(marker);
-        isLost = isExpected && Files.notExists(file);
+        isAccepted |= !isExpected;
+        boolean isUnread = wasMissingAtStart && !isAccepted && !hasReplicas.getAsBoolean();
+        isLost = isExpected && (isUnread || Files.notExists(file));
         if (isLost && !wasLost) {
             LOG.warn(description());
         }
@@ -42,13 +58,13 @@ public final class ExpectedFile {
         }
     }
 
-    /** The text of the alarm, while the file is missing. Does not block. */
+    /** The text of the alarm, while the content is lost. Does not block. */
     public Optional<String> loss() {
         return isLost ? Optional.of(description()) : Optional.empty();
     }
 
     private String description() {
-        return "The file " + file + " is missing, so " + consequence + ". Restore it and restart the node, or delete "
+        return "The file " + file + " has gone missing, so " + consequence + ". Stop the node and restore it, or delete "
                 + marker + " to accept the loss";
     }
 }

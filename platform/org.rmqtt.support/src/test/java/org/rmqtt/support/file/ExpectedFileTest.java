@@ -8,12 +8,30 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExpectedFileTest {
     private static Optional<String> lossAtStart(Path file) {
-        ExpectedFile expected = new ExpectedFile(file, "its bans no longer apply");
+        ExpectedFile expected = new ExpectedFile(file, "its bans no longer apply", () -> false);
         expected.check();
         return expected.loss();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileThatReturnsAfterTheStartEndsTheLossOnlyWithReplicas(boolean hasReplicas, @TempDir Path data)
+            throws IOException {
+        Path marker = Files.createFile(data.resolve("bans.expected"));
+        ExpectedFile expected = new ExpectedFile(data.resolve("bans"), "", () -> hasReplicas);
+        Files.createFile(data.resolve("bans"));
+        expected.check();
+        assertThat(expected.loss().isEmpty()).isEqualTo(hasReplicas);
+
+        Files.delete(marker);
+        expected.check();
+        expected.check();
+        assertThat(expected.loss()).isEmpty();
     }
 
     @Test
@@ -24,7 +42,7 @@ class ExpectedFileTest {
         assertThat(lossAtStart(file)).isEmpty();
 
         Files.delete(file);
-        assertThat(lossAtStart(file).orElseThrow()).contains(file + " is missing, so its bans", "bans.expected");
+        assertThat(lossAtStart(file).orElseThrow()).contains(file + " has gone missing, so its bans", "bans.expected");
         Files.createFile(file);
         assertThat(lossAtStart(file)).isEmpty();
 

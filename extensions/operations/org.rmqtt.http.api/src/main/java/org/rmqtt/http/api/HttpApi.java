@@ -334,7 +334,7 @@ public final class HttpApi implements ConfigurationListener {
                 List.of(tokens.file(), logins.accountFile()));
         marker = new AuthenticationMarker(data, () -> tokens.areRequired() || logins.requiresLogin());
         accessFiles =
-                new AccessFileWatch(tokens.file().path(), logins.accountFile().path());
+                new AccessFileWatch(tokens.file().path(), logins.accountFile().path(), log::isAvailable);
         gate = new ApiGate(
                 tokens,
                 () -> logins.requiresLogin() || marker.areCredentialsLost(),

@@ -3,6 +3,7 @@ package org.rmqtt.http.api.node;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.support.file.ExpectedFile;
@@ -12,13 +13,13 @@ public final class AccessFileWatch {
     /** By the subject of the alarm. */
     private final Map<String, ExpectedFile> files;
 
-    /** Blocks. */
-    public AccessFileWatch(Path tokens, Path accounts) {
+    /** {@code usesLog} tells whether the Raft log replaces the files. Blocks. */
+    public AccessFileWatch(Path tokens, Path accounts, BooleanSupplier usesLog) {
         files = Map.of(
                 "lost token file",
-                new ExpectedFile(tokens, "its tokens are lost, and a replaced http_bearer_token may work again"),
+                new ExpectedFile(tokens, "its tokens are lost, and a replaced http_bearer_token may work again", usesLog),
                 "lost account file",
-                new ExpectedFile(accounts, "its accounts are lost"));
+                new ExpectedFile(accounts, "its accounts are lost", usesLog));
         check();
     }
 
