@@ -1,7 +1,9 @@
 package org.rmqtt.acl;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.framework.BundleContext;
@@ -14,6 +16,7 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
@@ -24,11 +27,11 @@ import org.rmqtt.api.security.support.SecurityServices;
 /** {@code rmqtt-acl}. */
 @Component(
         name = Acl.PID,
-        service = {},
+        service = AlarmSource.class,
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = AclConfig.class)
-public final class Acl implements Authenticator, Authorizer {
+public final class Acl implements Authenticator, Authorizer, AlarmSource {
     static final String PID = "org.rmqtt.acl";
 
     /** RMQTT's, where a file has none. */
@@ -37,6 +40,9 @@ public final class Acl implements Authenticator, Authorizer {
 
     private final SecurityServices services;
 
+    /** Empty without a data directory, as in an embedded broker. */
+    private final Optional<RulesMarker> marker;
+
     /** Null until there have been rules that can be read. */
     private volatile RuleBook rules;
 
@@ -44,6 +50,9 @@ public final class Acl implements Authenticator, Authorizer {
     @Activate
     public Acl(BundleContext context, Map<String, Object> properties) {
         services = new SecurityServices(context, "rmqtt-acl", this);
+        marker = Optional.ofNullable(context.getProperty("rmqtt.data.dir"))
+                .map(Path::of)
+                .map(RulesMarker::new);
         modified(properties);
     }
 
@@ -54,6 +63,7 @@ public final class Acl implements Authenticator, Authorizer {
             rules = new RuleBook(
                     properties.containsKey("rules") ? List.of(config.rules()) : DEFAULT_RULES,
                     config.disconnect__if__pub__rejected());
+            marker.ifPresent(each -> each.configure(properties.containsKey("rules")));
             return config.priority();
         });
     }
@@ -61,6 +71,11 @@ public final class Acl implements Authenticator, Authorizer {
     @Deactivate
     void deactivate() {
         services.close();
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        return marker.map(RulesMarker::conditions).orElse(List.of());
     }
 
     @Override
