@@ -52,7 +52,7 @@ class SimulationTest {
                         "was paused or isolated",
                         "relaying through node",
                         "not trusted as a replica",
-                        "differs from the cluster's",
+                        "Clock offset changed",
                         Coverage.DEATH_IN_DIRECTORY_CHANGE,
                         Coverage.REFUSAL,
                         TransferCheck.MEASURED,
