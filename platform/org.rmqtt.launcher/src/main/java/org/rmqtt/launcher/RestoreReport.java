@@ -31,6 +31,9 @@ record RestoreReport(RestoreRequest request, Archive archive, NodeLayout target,
         row("plug-in jars", archive.hasJars() ? target.pluginsDir() : null, out);
         asides.forEach(directory -> row("previous files", directory, out));
         plan.notes().forEach(note -> out.println("Note: " + note));
+        if (!archive.missingFiles().isEmpty()) {
+            out.println("Note: These files were missing at the backup: " + archive.missingFiles());
+        }
         archive.logPosition().ifPresent(line -> out.println("Note: " + line));
         if (!archive.isComplete()) {
             out.println("Note: This archive is from an earlier release, and has only sessions and the cluster state."

@@ -465,11 +465,16 @@ class BackupAndRestoreTest {
     }
 
     @Test
-    void aBackupNamesAPasswordFileThatIsLost() throws Exception {
+    void backupAndRestoreNameTheFilesThatAreLost() throws Exception {
         write("old/passwd.loaded", "ada");
         Files.delete(path("old/passwd"));
+        write("old/data/1/http-api-tokens.expected", "");
+        Files.deleteIfExists(path("old/data/1/http-api-tokens"));
+        write("old/plugins/rmqtt-auth-jwt.toml", "public_key = 'gone.pem'");
+        String[] lost = {"@/old/passwd", "gone.pem", "@/old/data/1/http-api-tokens"};
 
-        assertThat(run(BACKUP)).contains("Not archived: @/old/passwd is missing");
+        assertThat(run(BACKUP)).contains("Not archived: gone.pem is missing").contains(lost);
+        assertThat(run(ELSEWHERE)).contains("missing at the backup").contains(lost);
     }
 
     @Test

@@ -105,7 +105,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
         this.context = context;
         this.access = access;
         file = new BanFile(Path.of(context.getProperty("rmqtt.data.dir"), "bans"));
-        expected = new ExpectedFile(file.path(), "its bans no longer apply", () -> exchange != null);
+        expected = new ExpectedFile(file.path(), "lifts its bans", () -> exchange != null);
         expected.check();
         services = new SecurityServices(context, NAME, this);
         modified(properties);

@@ -62,7 +62,8 @@ public final class RollbackRisks {
             Duration offset = Duration.ofMillis(Long.parseLong(checkpoint.getProperty("offset", "")));
             return offset.abs().compareTo(TOLERATED_OFFSET) <= 0
                     ? List.of()
-                    : List.of("the broker time differs from the system clock by " + offset.abs().toSeconds()
+                    : List.of("the broker time differs from the system clock by "
+                            + offset.abs().toSeconds()
                             + " s, so earlier releases expire bans, tokens, sessions and messages that much "
                             + (offset.isNegative() ? "earlier" : "later")
                             + "; let the queues drain before a rollback, and repeat the bans after it");

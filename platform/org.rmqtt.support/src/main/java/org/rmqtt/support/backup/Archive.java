@@ -255,6 +255,11 @@ public final class Archive implements Closeable {
         return id.matches("[1-9]\\d{0,9}") ? id : "";
     }
 
+    /** The files that the node lacked at the backup; empty if there were none. */
+    public String missingFiles() {
+        return printable(manifest.get(Manifest.MISSING));
+    }
+
     /** When it was made; empty if the archive does not say. */
     public String created() {
         return printable(manifest.get(Manifest.CREATED));

@@ -38,6 +38,9 @@ public final class Inventory {
     /** With those that a start needs to complete an interrupted rename, or to refuse an incomplete copy. */
     private static final Pattern JOURNAL_FILE = Pattern.compile("[^/]*\\.segment(\\.replaced)?|synced|node-id|partial");
 
+    /** A setting that can only be the path of a certificate, a key or a CRL. */
+    private static final Pattern KEY_FILE = Pattern.compile("[\\w./-]+\\.(pem|key|crt)");
+
     /** Whether files outside the node's directories are archived. */
     public enum ExternalFiles {
         INCLUDE,
@@ -50,6 +53,7 @@ public final class Inventory {
     private final String nodeId;
     private final SortedMap<String, Path> entries = new TreeMap<>();
     private final Map<Path, String> namesByFile = new HashMap<>();
+    private final List<String> missing = new ArrayList<>();
     private final List<Manifest.Reference> references = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
 
@@ -123,6 +127,11 @@ public final class Inventory {
                                 || (DataFiles.isClusterState(name) && !includesClusterState)
                                 || namesByFile.containsKey(path))
                 .forEach(this::add);
+        entries.keySet().stream()
+                .filter(name -> name.matches("[^/]+\\.expected"))
+                .map(name -> name.replaceFirst("\\.expected$", ""))
+                .filter(name -> !entries.containsKey(name))
+                .forEach(name -> addMissing(layout.dataDir().resolve(name).toString()));
     }
 
     /** A setting could name any directory, so only a journal's own files are taken from another one than the default. */
@@ -164,7 +173,12 @@ public final class Inventory {
             FileTrees.list(jars, ".jar").forEach(jar -> add(Manifest.JARS + jar.getFileName(), jar));
         }
         for (String value : new TreeSet<>(settings.strings())) {
-            NodeSettings.findFile(value, main, layout.workingDir()).ifPresent(file -> addNamed(value, file, external));
+            Optional<Path> file = NodeSettings.findFile(value, main, layout.workingDir());
+            if (file.isPresent()) {
+                addNamed(value, file.get(), external);
+            } else if (KEY_FILE.matcher(value).matches()) {
+                addMissing(value);
+            }
         }
     }
 
@@ -177,8 +191,13 @@ public final class Inventory {
         } else if (Files.exists(path)) {
             notes.add("Not archived: " + path + " is not readable");
         } else if (Files.exists(path.resolveSibling(name + ".loaded"))) {
-            notes.add("Not archived: " + path + " is missing, although the node has loaded users from it");
+            addMissing(path.toString());
         }
+    }
+
+    private void addMissing(String file) {
+        missing.add(file);
+        notes.add("Not archived: " + file + " is missing");
     }
 
     private void addNamed(String value, Path file, ExternalFiles external) {
@@ -270,5 +289,8 @@ public final class Inventory {
             manifest.set(Manifest.REAL_CONFIG_DIR, FileTrees.real(directory));
         });
         manifest.setReferences(references);
+        if (!missing.isEmpty()) {
+            manifest.set(Manifest.MISSING, String.join(", ", missing));
+        }
     }
 }

@@ -33,6 +33,7 @@ record Manifest(Properties properties) {
     static final String RELEASE = "release";
     static final String CREATED = "created";
     static final String NODE = "node";
+    static final String MISSING = "missing";
     static final String CHECKSUM = "checksum";
     static final String DATA_DIR = "data.dir";
     static final String CONFIG_FILE = "config.file";

@@ -28,7 +28,7 @@ public final class ExpectedFile {
     /**
      * To be created before the file is written. Blocks.
      *
-     * @param consequence what the loss does, as in "its bans no longer apply"
+     * @param consequence what a start without the file does, as in "lifts its bans"
      * @param hasReplicas whether the node gets the content from other nodes
      */
     public ExpectedFile(Path file, String consequence, BooleanSupplier hasReplicas) {
@@ -64,7 +64,7 @@ public final class ExpectedFile {
     }
 
     private String description() {
-        return "The file " + file + " has gone missing, so " + consequence + ". Stop the node and restore it, or delete "
-                + marker + " to accept the loss";
+        return "The file " + file + " has gone missing, and a start without it " + consequence
+                + ". Stop the node and restore it, or delete " + marker + " to accept the loss";
     }
 }

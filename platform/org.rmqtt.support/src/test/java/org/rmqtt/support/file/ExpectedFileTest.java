@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ExpectedFileTest {
     private static Optional<String> lossAtStart(Path file) {
-        ExpectedFile expected = new ExpectedFile(file, "its bans no longer apply", () -> false);
+        ExpectedFile expected = new ExpectedFile(file, "lifts its bans", () -> false);
         expected.check();
         return expected.loss();
     }
@@ -42,7 +42,8 @@ class ExpectedFileTest {
         assertThat(lossAtStart(file)).isEmpty();
 
         Files.delete(file);
-        assertThat(lossAtStart(file).orElseThrow()).contains(file + " has gone missing, so its bans", "bans.expected");
+        assertThat(lossAtStart(file).orElseThrow())
+                .contains(file + " has gone missing", "lifts its bans", "bans.expected");
         Files.createFile(file);
         assertThat(lossAtStart(file)).isEmpty();
 

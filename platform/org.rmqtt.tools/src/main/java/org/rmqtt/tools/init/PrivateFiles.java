@@ -57,11 +57,14 @@ public record PrivateFiles(Path root) {
     private static void write(Path file, String text) throws IOException {
         try {
             Files.writeString(file, text, WRITE, TRUNCATE_EXISTING, SYNC, NOFOLLOW_LINKS);
-        } catch (FileSystemException e) {
-            throw e;
         } catch (IOException e) {
-            throw new IOException(file + ": " + e.getMessage(), e);
+            throw withPath(file, e);
         }
+    }
+
+    /** The error of a full disk names no file. */
+    private static IOException withPath(Path file, IOException e) {
+        return e instanceof FileSystemException ? e : new IOException(file + ": " + e.getMessage(), e);
     }
 
     /** Creates a file, or replaces it atomically and durably. An existing file keeps its mode and its owner. */
@@ -72,7 +75,11 @@ public record PrivateFiles(Path root) {
         }
         Path target = file.toRealPath();
         Path fresh = target.resolveSibling(target.getFileName() + ".new");
-        Files.copy(target, fresh, REPLACE_EXISTING, COPY_ATTRIBUTES);
+        try {
+            Files.copy(target, fresh, REPLACE_EXISTING, COPY_ATTRIBUTES);
+        } catch (IOException e) {
+            throw withPath(fresh, e);
+        }
         write(fresh, text);
         Files.move(fresh, target, ATOMIC_MOVE);
         if (isPosix()) {

@@ -17,9 +17,9 @@ public final class AccessFileWatch {
     public AccessFileWatch(Path tokens, Path accounts, BooleanSupplier usesLog) {
         files = Map.of(
                 "lost token file",
-                new ExpectedFile(tokens, "its tokens are lost, and a replaced http_bearer_token may work again", usesLog),
+                new ExpectedFile(tokens, "loses its tokens, and may accept a replaced http_bearer_token", usesLog),
                 "lost account file",
-                new ExpectedFile(accounts, "its accounts are lost", usesLog));
+                new ExpectedFile(accounts, "loses its accounts", usesLog));
         check();
     }
 
