@@ -60,10 +60,10 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
     void modified(Map<String, Object> properties) {
         services.configure(() -> {
             AclConfig config = new Settings(PID).as(AclConfig.class, properties);
-            rules = new RuleBook(
-                    properties.containsKey("rules") ? List.of(config.rules()) : DEFAULT_RULES,
-                    config.disconnect__if__pub__rejected());
-            marker.ifPresent(each -> each.configure(properties.containsKey("rules")));
+            List<String> texts = properties.containsKey("rules") ? List.of(config.rules()) : DEFAULT_RULES;
+            rules = new RuleBook(texts, config.disconnect__if__pub__rejected());
+            // the configuration passes the built-in rules if its files have none
+            marker.ifPresent(each -> each.configure(!texts.equals(DEFAULT_RULES)));
             return config.priority();
         });
     }

@@ -38,8 +38,8 @@ public final class Inventory {
     /** With those that a start needs to complete an interrupted rename, or to refuse an incomplete copy. */
     private static final Pattern JOURNAL_FILE = Pattern.compile("[^/]*\\.segment(\\.replaced)?|synced|node-id|partial");
 
-    /** A setting that can only be the path of a certificate, a key or a CRL. */
-    private static final Pattern KEY_FILE = Pattern.compile("[\\w./-]+\\.(pem|key|crt)");
+    /** A setting that can only be the path of a certificate, a key or a CRL. The ACME plug-in creates its own file. */
+    private static final Pattern KEY_FILE = Pattern.compile("(?!.*acme\\.pem$)[\\w./-]+\\.(pem|key|crt)");
 
     /** Whether files outside the node's directories are archived. */
     public enum ExternalFiles {

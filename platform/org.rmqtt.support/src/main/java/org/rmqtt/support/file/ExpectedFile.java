@@ -16,6 +16,10 @@ public final class ExpectedFile {
 
     private final Path file;
     private final Path marker;
+
+    /** Exists if the file was written again without its earlier content. */
+    private final Path lossMarker;
+
     private final String consequence;
     private final BooleanSupplier hasReplicas;
 
@@ -36,7 +40,8 @@ public final class ExpectedFile {
         this.hasReplicas = hasReplicas;
         this.marker = file.resolveSibling(file.getFileName() + ".expected");
         this.consequence = consequence;
-        wasMissingAtStart = Files.exists(marker) && Files.notExists(file);
+        this.lossMarker = file.resolveSibling(file.getFileName() + ".lost");
+        wasMissingAtStart = Files.exists(marker) && (Files.notExists(file) || Files.exists(lossMarker));
     }
 
     /** Inspects the file; to be called at the start, and periodically. Blocks. */
@@ -49,12 +54,17 @@ public final class ExpectedFile {
         if (isLost && !wasLost) {
             LOG.warn(description());
         }
-        if (!isExpected && Files.exists(file)) {
-            try {
-                Files.createFile(marker);
-            } catch (IOException e) {
-                LOG.debug("Failed to create {}; retrying", marker, e);
+        try {
+            if (!isLost && (wasLost || !isExpected)) {
+                Files.deleteIfExists(lossMarker);
             }
+            if (!isExpected && Files.exists(file)) {
+                Files.createFile(marker);
+            } else if (isUnread && Files.exists(file) && Files.notExists(lossMarker)) {
+                Files.createFile(lossMarker);
+            }
+        } catch (IOException e) {
+            LOG.debug("Failed to update the markers of {}", file, e);
         }
     }
 
@@ -65,6 +75,7 @@ public final class ExpectedFile {
 
     private String description() {
         return "The file " + file + " has gone missing, and a start without it " + consequence
-                + ". Stop the node and restore it, or delete " + marker + " to accept the loss";
+                + ". Stop the node and restore it. Delete " + marker
+                + " to accept the loss, or if this alarm outlasts the restore";
     }
 }

@@ -27,11 +27,13 @@ class ExpectedFileTest {
         Files.createFile(data.resolve("bans"));
         expected.check();
         assertThat(expected.loss().isEmpty()).isEqualTo(hasReplicas);
+        assertThat(lossAtStart(data.resolve("bans")).isEmpty()).isEqualTo(hasReplicas);
 
         Files.delete(marker);
         expected.check();
         expected.check();
         assertThat(expected.loss()).isEmpty();
+        assertThat(lossAtStart(data.resolve("bans"))).isEmpty();
     }
 
     @Test
