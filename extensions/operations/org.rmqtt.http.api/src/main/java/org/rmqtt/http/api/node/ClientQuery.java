@@ -73,8 +73,8 @@ public final class ClientQuery {
         query.equal(with, "proto_ver", view -> String.valueOf(protocolLevel(view)));
         query.like(with, "_like_clientid", view -> view.client().clientId());
         query.like(with, "_like_username", view -> view.client().username());
-        query.range(with, "created_at", ClientView::createdMillis);
-        query.range(with, "connected_at", ClientView::connectedMillis);
+        query.range(with, "created_at", view -> BrokerTime.toSystem(view.createdMillis()));
+        query.range(with, "connected_at", view -> BrokerTime.toSystem(view.connectedMillis()));
         query.range(with, "mqueue_len", ClientView::queueMessages);
         return view -> query.tests.stream().allMatch(test -> test.test(view));
     }
@@ -104,11 +104,11 @@ public final class ClientQuery {
 
     private void range(JsonObject with, String name, ToLongFunction<ClientView> value) {
         if (with.has("_gte_" + name)) {
-            long least = BrokerTime.fromSystem(with.get("_gte_" + name).getAsLong());
+            long least = with.get("_gte_" + name).getAsLong();
             tests.add(view -> value.applyAsLong(view) >= least);
         }
         if (with.has("_lte_" + name)) {
-            long most = BrokerTime.fromSystem(with.get("_lte_" + name).getAsLong());
+            long most = with.get("_lte_" + name).getAsLong();
             tests.add(view -> value.applyAsLong(view) <= most);
         }
     }
