@@ -471,7 +471,9 @@ class BackupAndRestoreTest {
         write("old/data/1/http-api-tokens.expected", "");
         Files.deleteIfExists(path("old/data/1/http-api-tokens"));
         write("old/plugins/rmqtt-auth-jwt.toml", "public_key = 'gone.pem'");
-        String[] lost = {"@/old/passwd", "gone.pem", "@/old/data/1/http-api-tokens"};
+        write("old/data/1/acl-rules-configured", "");
+        Files.delete(path("old/plugins/rmqtt-acl.toml"));
+        String[] lost = {"@/old/passwd", "rmqtt-acl.toml", "gone.pem", "@/old/data/1/http-api-tokens"};
 
         assertThat(run(BACKUP)).contains("Not archived: gone.pem is missing").contains(lost);
         assertThat(run(ELSEWHERE)).contains("missing at the backup").contains(lost);

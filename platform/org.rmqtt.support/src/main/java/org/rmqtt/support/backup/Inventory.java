@@ -41,6 +41,8 @@ public final class Inventory {
     /** A setting that can only be the path of a certificate, a key or a CRL. The ACME plug-in creates its own file. */
     private static final Pattern KEY_FILE = Pattern.compile("(?!.*acme\\.pem$)[\\w./-]+\\.(pem|key|crt)");
 
+    private static final String ACL_FILE = "rmqtt-acl.toml";
+
     /** Whether files outside the node's directories are archived. */
     public enum ExternalFiles {
         INCLUDE,
@@ -132,6 +134,9 @@ public final class Inventory {
                 .map(name -> name.replaceFirst("\\.expected$", ""))
                 .filter(name -> !entries.containsKey(name))
                 .forEach(name -> addMissing(layout.dataDir().resolve(name).toString()));
+        if (entries.containsKey("acl-rules-configured") && !entries.containsKey(Manifest.PLUGIN_CONFIG + ACL_FILE)) {
+            addMissing(ACL_FILE);
+        }
     }
 
     /** A setting could name any directory, so only a journal's own files are taken from another one than the default. */

@@ -75,7 +75,6 @@ public final class ExpectedFile {
 
     private String description() {
         return "The file " + file + " has gone missing, and a start without it " + consequence
-                + ". Stop the node and restore it. Delete " + marker
-                + " to accept the loss, or if this alarm outlasts the restore";
+                + ". Stop the node and restore it. Then, or to accept the loss, delete " + marker.getFileName();
     }
 }
