@@ -222,7 +222,8 @@ final class ClientQueue implements Iterable<Queued> {
             if (!leaveOne()) {
                 // what is not kept yet will be soon, and its publisher waits for that
                 boolean isKeptSoon = entry.stored() != null && (mayLeave() || !isForJournal);
-                return !entry.isBestEffort() && (isKeptSoon || last().makeRoomFor(entry));
+                return memory.isSmall(LoopMemory.weigh(entry.message()))
+                        || !entry.isBestEffort() && (isKeptSoon || last().makeRoomFor(entry));
             }
         }
         return true;
@@ -341,6 +342,9 @@ final class ClientQueue implements Iterable<Queued> {
         while (outbound.memory().isTooMuch()) {
             if (leaveOne()) {
                 continue;
+            }
+            if (outbound.memory().isSmall(0)) {
+                return;
             }
             Queued qos0 = takeQos0();
             if (qos0 != null) {

@@ -54,6 +54,11 @@ final class SessionMemory {
         return loop().budget().isTight() && bytes > loop().budget().free();
     }
 
+    /** Whether the session holds so little, even with more bytes, that it must lose nothing for lack of memory. */
+    boolean isSmall(long added) {
+        return bytes + added <= loop().budget().smallShare(session.connection() != null);
+    }
+
     /** The session holds a message until {@link #release}. */
     LoopMemory.Holding hold(Message message) {
         int now = session.inbox().stores(QoS.AT_LEAST_ONCE) ? KEPT : 0;

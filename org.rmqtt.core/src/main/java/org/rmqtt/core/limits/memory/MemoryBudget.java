@@ -24,6 +24,9 @@ public final class MemoryBudget {
 
     private static final int TIGHT = 16;
 
+    /** A small session holds at most one part in so many of the memory that others leave. */
+    private static final int SMALL = 64;
+
     /** A broker without clients has so many bytes in the heap. */
     static final long OWN = 32 << 20;
 
@@ -143,6 +146,17 @@ public final class MemoryBudget {
     /** As {@link #admits}, for a message that can be written to its client at once. */
     public boolean admitsAtOnce(long has, long more) {
         return has + more <= limit - used.get() - more;
+    }
+
+    /**
+     * The bytes that a session may hold even if nothing is {@link #free}. Messages in transit can take all free memory for a moment, and
+     * messages in flight to stalled clients can take it for long.
+     *
+     * @param isConnected a connected client also has a share of the reserve
+     */
+    public long smallShare(boolean isConnected) {
+        long inTransit = held(Holder.HANDOVER) + held(Holder.LANES) + held(Holder.EVENTS);
+        return (free() + inTransit + (isConnected ? limit / PART : 0)) / SMALL;
     }
 
     /** How many bytes are free for what may have to wait; negative if there are too many. */
