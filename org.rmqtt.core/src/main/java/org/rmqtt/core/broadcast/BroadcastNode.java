@@ -22,6 +22,7 @@ import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterParts;
 import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.cluster.peer.RetainedCopies;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.limits.memory.PeerLimit;
 import org.rmqtt.core.node.StandaloneLog;
 import org.rmqtt.core.session.Session;
@@ -39,6 +40,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BroadcastNode.class);
 
     private final OwnNode host;
+    private final ClusterClock clock;
     private final StandaloneLog standalone;
     private final Supplier<LoopContexts> gate;
     private final Inventory inventory;
@@ -61,6 +63,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
             Cluster cluster,
             Supplier<LoopContexts> gate) {
         this.gate = gate;
+        this.clock = parts.env();
         this.standalone = standalone;
         inventory = new Inventory(parts.env(), this::highestStamp);
         host = new OwnNode(
@@ -120,6 +123,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
             terms = newTerms;
             start();
         });
+        var unused = meetPeers();
     }
 
     /** The node has what was stored, and is about to take clients: waits a little until it has met the others. */
@@ -128,19 +132,27 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
         if (isUsed) {
             onThread(this::start);
         }
+        clock.join(CompletableFuture.anyOf(meetPeers(), closed));
+    }
+
+    /** Adopts the time of the peers that answer. From then on, starting nodes adopt this node's time. */
+    private CompletableFuture<?> meetPeers() {
         Mesh begun = mesh;
-        if (begun != null) {
-            host.env()
-                    .await(
-                            OwnNode.all(begun.peers().map(peer -> peer.met)),
-                            begun.terms().downTimeout().toMillis());
-            // a message that is stamped before the node has the cluster's time would have the wrong age
-            host.env()
-                    .await(
-                            CompletableFuture.supplyAsync(begun::measureClocks, host.thread())
-                                    .thenCompose(measured -> measured),
-                            PeerNode.PATIENCE_MILLIS);
+        if (begun == null) {
+            return CompletableFuture.completedFuture(true);
         }
+        return within(
+                        OwnNode.all(begun.peers().map(peer -> peer.met)),
+                        begun.terms().downTimeout().toMillis())
+                .thenCompose(met -> within(
+                        CompletableFuture.supplyAsync(begun::measureClocks, host.thread())
+                                .thenCompose(measured -> measured),
+                        PeerNode.PATIENCE_MILLIS))
+                .thenRun(clock::beginServing);
+    }
+
+    private CompletableFuture<Boolean> within(CompletableFuture<?> step, long timeoutMillis) {
+        return clock.withTimeout(step.handle((done, failure) -> true), false, timeoutMillis);
     }
 
     private void start() {

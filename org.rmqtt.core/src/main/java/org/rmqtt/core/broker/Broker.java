@@ -190,6 +190,7 @@ public final class Broker implements AutoCloseable {
         keptClients = new PersistentClients(env, node.standalone());
         node.standalone().persistWith(keptClients);
         env.findSessionsWith(keptClients::hasClients);
+        env.keepOffsetIf(cluster.finalizer()::allowsClockOffset);
         cluster.startAlone();
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));

@@ -212,6 +212,11 @@ public final class Finalizer implements AlarmSource {
         return membership.get() instanceof Membership.Member ? replica.level() : storedLevel();
     }
 
+    /** Whether timestamps may differ from the system clock for good. */
+    public boolean allowsClockOffset() {
+        return level() >= BrokerState.HAS_CLOCK_OFFSET;
+    }
+
     /** The status; it may wait for the applier, so it is not for a loop. */
     UpdateView view() {
         boolean isMember = membership.get() instanceof Membership.Member;

@@ -27,6 +27,11 @@ public interface Environment {
         return currentTimeMillis() - clockCorrectionMillis();
     }
 
+    /** The system clock without the steps since the process was launched. */
+    default long launchClockMillis() {
+        return systemMillis();
+    }
+
     /** A random number; not for secrets. */
     long randomLong();
 

@@ -44,6 +44,27 @@ class BroadcastRetainedTest {
         }
     }
 
+    /** The queue of a bridge is a session, so a node has sessions at its first start. */
+    @Test
+    void aNodeThatServesAloneKeepsItsTimeWhenItsFirstPeerStartsInThePast() {
+        try (TestMesh mesh = new TestMesh(2)) {
+            mesh.kill(2);
+            ClusterClock first = (ClusterClock) mesh.brokers.broker(1).env();
+            mesh.leave(1);
+            first.forgetPeers();
+            mesh.join(1);
+            mesh.brokers.start(2);
+            ClusterClock second = (ClusterClock) mesh.brokers.broker(2).env();
+            second.restore(new ClockCheckpoint(0, -3_600_000));
+            second.findSessionsWith(() -> true);
+
+            mesh.join(2);
+
+            until("node 2 has the time of node 1", () -> second.clockCorrectionMillis() == 0);
+            assertThat(first.clockCorrectionMillis()).isZero();
+        }
+    }
+
     @Test
     void aNodeThatJoinsGetsTheEvictedOnes() {
         try (TestMesh mesh = new TestMesh(2)) {

@@ -21,7 +21,7 @@ class ClockFormatTest {
         assertThat(file.read()).contains(checkpoint);
     }
 
-    @FormatSample(file = "files-that-earlier-releases-ignore/clock.txt", writers = ClockFile.class)
+    @FormatSample(file = "clock-offset/clock.txt", writers = ClockFile.class)
     void clock(Sample sample, @TempDir Path data) throws IOException {
         writeAndRead(data, new ClockCheckpoint(1000, 7));
         writeAndRead(data, new ClockCheckpoint(1_800_000_000_000L, -2_592_000_000L));

@@ -46,14 +46,18 @@ public final class BrokerState {
      * 5   a delayed claim, or the import of a returning node, does not override a newer claim
      * 6   a replica may be named before it has the backlog, which {@link InboxPlace#donors} hold meanwhile
      * 7   the state has the {@link Zones}, and an offline session can be given to a node that has no replica of it
+     * 8   timestamps keep their offset from the system clock after a step of that clock
      * </pre>
      *
      * {@link DataFormat} lists the formats of each level.
      */
-    public static final int LEVEL = 7;
+    public static final int LEVEL = 8;
 
     /** The lowest level at which an update stays until it is finalized, so that it can be rolled back. */
     public static final int ROLLBACK_LEVEL = 6;
+
+    /** The first level whose timestamps may differ from the system clock, which earlier releases compare them with. */
+    public static final int HAS_CLOCK_OFFSET = 8;
 
     /** The first level with {@link Zones}, and at which sessions are rebalanced. */
     public static final int HAS_ZONES = 7;

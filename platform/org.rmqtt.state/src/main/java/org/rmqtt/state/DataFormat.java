@@ -18,7 +18,7 @@ public enum DataFormat {
     SNAPSHOTS(BrokerState.FIRST_LEVEL, "e139f0c1", "snapshot.proto"),
     CLUSTER_IDENTITY(BrokerState.FIRST_LEVEL),
     RAFT_REQUESTS(BrokerState.FIRST_LEVEL),
-    NODE_PORT(BrokerState.FIRST_LEVEL, "5ad0f523", "wire/peer.proto"),
+    NODE_PORT(BrokerState.FIRST_LEVEL, "7cb9e730", "wire/peer.proto"),
     OPERATOR_QUERIES(BrokerState.FIRST_LEVEL),
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "2fe62573", "broadcast.proto"),
     CONSOLE_PASSWORD(BrokerState.FIRST_LEVEL),
@@ -53,7 +53,8 @@ public enum DataFormat {
             "NodeUpProto.zone",
             "SnapshotEntryProto.zone",
             "NodeZoneProto.node_id",
-            "NodeZoneProto.zone");
+            "NodeZoneProto.zone"),
+    CLOCK_OFFSET(BrokerState.HAS_CLOCK_OFFSET);
 
     private final int level;
     private final String fingerprint;

@@ -46,14 +46,14 @@ class FinalizeIT {
                     .contains("not finalized; it can be rolled back", "node.zone");
 
             assertThat(broker.command("", "cluster", "finalize", "--data-dir", data.toString()))
-                    .contains("level 7");
+                    .contains("level 8");
 
-            assertThat(data.resolve("level")).content().startsWith("level=7\n");
+            assertThat(data.resolve("level")).content().startsWith("level=8\n");
             assertThat(api.get("/cluster/update").object().get("finalized").getAsBoolean())
                     .isTrue();
             assertThat(newKeys(api)).containsExactly(NEW_KEY);
             assertThat(broker.command("", "cluster", "status", "--data-dir", data.toString()))
-                    .contains("within level 7", NEW_KEY)
+                    .contains("within level 8", NEW_KEY)
                     .doesNotContain("node.zone");
         }
     }

@@ -62,7 +62,7 @@ public final class NewKeys {
         List<String> sincePrevious = read("new-keys.txt");
         List<String> sinceEarlier = read("3fb64fec-keys.txt");
         List<String> sinceLevel6 = read("level-7-keys.txt");
-        boolean mayBeLevel6 = mayBeLevel6(dataDir);
+        boolean mayBeLevel6 = level(dataDir).equals("6");
         List<Found> all = new ArrayList<>();
         for (Entry entry : SettingsView.entries(loaded, catalog)) {
             Setting setting = entry.setting();
@@ -80,12 +80,21 @@ public final class NewKeys {
         return all;
     }
 
+    /** Whether the data is at a level that the previous release cannot read. */
+    public static boolean isFinalized(Path dataDir) {
+        return level(dataDir).equals("8");
+    }
+
     /** A release of level 6 does not write the file. */
-    private static boolean mayBeLevel6(Path dataDir) {
+    private static String level(Path dataDir) {
         try {
-            return Files.readAllLines(dataDir.resolve("level")).contains("level=6");
+            return Files.readAllLines(dataDir.resolve("level")).stream()
+                    .filter(line -> line.startsWith("level="))
+                    .map(line -> line.substring("level=".length()))
+                    .findFirst()
+                    .orElse("6");
         } catch (IOException unknown) {
-            return true;
+            return "6";
         }
     }
 

@@ -1,15 +1,11 @@
 package org.rmqtt.config.sync;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
 import org.rmqtt.api.config.ConfigFile;
@@ -22,8 +18,6 @@ import org.rmqtt.support.toml.StateFile;
 
 /** Finds the access that a rollback to an earlier release would give back. Calls block. */
 public final class RollbackRisks {
-    private static final Duration TOLERATED_OFFSET = Duration.ofMinutes(1);
-
     private RollbackRisks() {}
 
     /** The file of the revocations that await a quorum, by their keys. Earlier releases ignore it. */
@@ -50,27 +44,7 @@ public final class RollbackRisks {
         } catch (IOException e) {
             risks.add("cannot tell whether revocations await a quorum: " + e.getMessage());
         }
-        risks.addAll(ofClock(dataDir.resolve("clock")));
         return risks;
-    }
-
-    /** Earlier releases read stored timestamps as system time. */
-    private static List<String> ofClock(Path file) {
-        Properties checkpoint = new Properties();
-        try (InputStream in = Files.newInputStream(file)) {
-            checkpoint.load(in);
-            Duration offset = Duration.ofMillis(Long.parseLong(checkpoint.getProperty("offset", "")));
-            return offset.abs().compareTo(TOLERATED_OFFSET) <= 0
-                    ? List.of()
-                    : List.of("the broker time differs from the system clock by "
-                            + offset.abs().toSeconds()
-                            + " s, so earlier releases expire bans, tokens, sessions and messages that much "
-                            + (offset.isNegative() ? "earlier" : "later")
-                            + "; let the queues drain before a rollback, and repeat the bans after it");
-        } catch (IOException | IllegalArgumentException e) {
-            // the node has no offset without this file
-            return List.of();
-        }
     }
 
     private static List<String> ofPlugin(

@@ -23,6 +23,7 @@ import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.sync.NewKeys;
 import org.rmqtt.config.sync.RollbackRisks;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.state.BrokerState;
 import org.rmqtt.support.toml.TomlFile;
 
 /** The settings that must go before a rollback, with the keys of the shipped plug-ins. */
@@ -142,12 +143,14 @@ class NewKeysIT {
     }
 
     @Test
-    void aClockOffsetIsARisk() throws IOException {
-        Files.writeString(data.resolve("clock"), "system=+1\noffset=-0000000000000059000\n");
-        assertThat(risks("")).isEmpty();
+    void onlyDataOfThisLevelIsFinalized() throws IOException {
+        assertThat(NewKeys.isFinalized(data)).isFalse();
 
-        Files.writeString(data.resolve("clock"), "system=+1\noffset=-0000000000003600000\n");
-        assertThat(risks("")).singleElement().asString().contains("3600 s", "earlier;");
+        Files.writeString(data.resolve("level"), "level=" + (BrokerState.LEVEL - 1) + "\nsince=1\n");
+        assertThat(NewKeys.isFinalized(data)).isFalse();
+
+        Files.writeString(data.resolve("level"), "level=" + BrokerState.LEVEL + "\nsince=1\n");
+        assertThat(NewKeys.isFinalized(data)).isTrue();
     }
 
     @Test

@@ -290,7 +290,7 @@ class ClusterIT {
                 assertThat(console.get("/status-rmqtt-cluster.txt").body())
                         .contains("node " + node + " is a member")
                         .contains("nodes up: [1, 2, 3]")
-                        .contains("level 7");
+                        .contains("level 8");
             }
         }
     }

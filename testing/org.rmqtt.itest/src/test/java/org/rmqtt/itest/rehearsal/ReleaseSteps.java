@@ -27,8 +27,6 @@ final class ReleaseSteps {
     }
 
     static void upgrade(Stage stage) throws Exception {
-        Path level = stage.site().nodes.get(0).path(Node.DATA + "/level");
-        boolean wasFinalized = Files.exists(level) && !Files.readAllLines(level).contains("level=6");
         for (Node node : stage.site().nodes) {
             deployJar(node);
         }
@@ -43,14 +41,13 @@ final class ReleaseSteps {
         }
         Model.eventually("the update has not changed the level", () -> {
             JsonObject update = update(stage.anyNode());
-            assertThat(update.get("finalized").getAsBoolean()).isEqualTo(wasFinalized);
-            assertThat(update.get("finalizes_at").isJsonNull()).isEqualTo(wasFinalized);
+            assertThat(update.get("finalized").getAsBoolean()).isFalse();
+            assertThat(update.get("finalizes_at").isJsonNull()).isFalse();
         });
     }
 
     static void downgrade(Stage stage) throws Exception {
         Node last = stage.site().nodes.get(stage.site().nodes.size() - 1);
-        boolean wasFinalized = update(last).get("finalized").getAsBoolean();
         // a pod's configuration returns with its chart
         if (stage.site().deployment != Deployment.HELM) {
             addAndRemoveNewKeys(stage.site().nodes, last);
@@ -59,7 +56,7 @@ final class ReleaseSteps {
             assertThat(status(node)).contains("it can be rolled back").doesNotContain("node.finalize_after");
             assertThat(update(node).get("new_keys").toString()).doesNotContain("node.finalize_after");
             install(stage, node, previousRelease(), commands("Roll back", "sh"));
-            if (last.isUpToDate() && !wasFinalized) {
+            if (last.isUpToDate()) {
                 assertThat(last.api()
                                 .call("PUT", "/cluster/update/finalize", null)
                                 .text())

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.broker.UpdateView;
 import org.rmqtt.core.cluster.Countdown;
@@ -92,6 +93,42 @@ class FinalizationTest extends ClusterScenario {
 
         assertThat(cluster.log().state().level()).isEqualTo(BrokerState.LEVEL);
         assertThat(stores).allMatch(store -> store.level == BrokerState.LEVEL);
+    }
+
+    private void stepClocks(List<SimNode> nodes, long days) {
+        cluster.expectWrongClock();
+        nodes.forEach(node -> node.stepClock(Duration.ofDays(days).toMillis()));
+        cluster.scheduler().runFor(10_000);
+    }
+
+    private List<Long> offsetDays() {
+        return cluster.nodes().stream()
+                .map(node -> Math.round((node.brokerMillis() - node.process().currentTimeMillis()) / 86_400_000.0))
+                .toList();
+    }
+
+    /** The previous release compares stored timestamps with the system clock. */
+    @ParameterizedTest
+    @CsvSource({"1, 30", "1, -30", "2, 30", "3, 30", "3, -30"})
+    void theClockKeepsAnOffsetOnlyAfterwards(int nodes, long days) {
+        update(nodes);
+
+        stepClocks(cluster.nodes(), days);
+        assertThat(offsetDays()).containsOnly(0L);
+
+        await(runtime(1).finalizeUpdate());
+        stepClocks(cluster.nodes(), days);
+        assertThat(offsetDays()).containsOnly(-days);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 30", "2, -30", "3, 30", "3, -30"})
+    void oneWrongClockDoesNotMoveTheClusterBeforehand(int nodes, long days) {
+        update(nodes);
+
+        stepClocks(List.of(cluster.node(1)), days);
+
+        assertThat(offsetDays()).startsWith(-days).endsWith(0L);
     }
 
     @Test
