@@ -38,6 +38,10 @@ public final class StateWeight {
     public static final int SHARED_PAYLOAD = 180;
 
     private static final int CONNECTION = 1700;
+
+    /** The entry of a connection in {@code Presence}: its number, a map node and a share of the table. */
+    private static final int PRESENCE = 64;
+
     private static final int TLS = 2000;
     private static final int CLIENT = 300;
 
@@ -77,7 +81,7 @@ public final class StateWeight {
     /** An accepted connection. The name of a listener begins with its kind. */
     public static int connection(String listener) {
         boolean isTls = listener.startsWith("tls.") || listener.startsWith("wss.") || listener.startsWith("quic.");
-        return CONNECTION + (isTls ? TLS : 0);
+        return CONNECTION + PRESENCE + (isTls ? TLS : 0);
     }
 
     /** A subscription without the levels of its filter. */
