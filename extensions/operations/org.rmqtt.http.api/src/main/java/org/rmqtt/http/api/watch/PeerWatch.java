@@ -1,6 +1,7 @@
 package org.rmqtt.http.api.watch;
 
 import com.google.gson.JsonElement;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,21 @@ public final class PeerWatch {
     private final Tokens tokens;
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
     private final Map<Long, Finding> found = new ConcurrentSkipListMap<>();
+    private final Map<Long, Skew> skews = new ConcurrentHashMap<>();
+
+    /** The bounds of how far a node's clock is ahead of this node's, in milliseconds. */
+    record Skew(long min, long max) {
+        static final Skew NONE = new Skew(0, 0);
+
+        /** The other clock was read at some time between question and answer, so a slow answer is no difference. */
+        static Skew of(long sent, long theirs, long received) {
+            return new Skew(theirs - Math.max(sent, received), theirs - Math.min(sent, received));
+        }
+
+        long estimate() {
+            return (min + max) / 2;
+        }
+    }
 
     public PeerWatch(NodeQueries queries, Tokens tokens) {
         this.queries = queries;
@@ -32,11 +48,11 @@ public final class PeerWatch {
     public List<Finding> look() {
         List<Long> nodes = queries.nodes();
         found.keySet().retainAll(nodes);
+        skews.keySet().retainAll(nodes);
         nodes.stream().filter(node -> node != queries.self() && asked.add(node)).forEach(this::ask);
         Map<Long, Finding> now = new TreeMap<>(found);
-        boolean isFirst = nodes.stream()
-                .allMatch(node -> node >= queries.self()
-                        || now.containsKey(node) && now.get(node).kind().equals("node"));
+        boolean isFirst = nodes.stream().allMatch(node -> node >= queries.self() || now.containsKey(node));
+        clocks(queries.self(), skews).forEach(now::putIfAbsent);
         return isFirst ? List.copyOf(now.values()) : List.of();
     }
 
@@ -48,13 +64,13 @@ public final class PeerWatch {
                     if (!answer.get("tokens").getAsString().equals(tokens.digest())) {
                         queries.ask(node, "tokens", Json.of("tokens", tokens.all()));
                     }
-                    return clock(node, sent, answer.get("millis").getAsLong(), System.currentTimeMillis());
+                    return Optional.of(Skew.of(sent, answer.get("millis").getAsLong(), System.currentTimeMillis()));
                 })
                 // an older release knows only this question
                 .exceptionallyCompose(failure -> queries.ask(node, "broker").thenApply(answer -> Optional.empty()))
-                .exceptionally(failure -> Optional.of(unresponsive(node)))
-                .thenAccept(finding -> {
-                    found.compute(node, (same, before) -> finding.orElse(null));
+                .whenComplete((skew, failure) -> {
+                    skews.compute(node, (same, before) -> failure == null ? skew.orElse(null) : null);
+                    found.compute(node, (same, before) -> failure == null ? null : unresponsive(node));
                     asked.remove(node);
                 });
     }
@@ -67,15 +83,26 @@ public final class PeerWatch {
         return new Finding(AlarmKind.NODE, String.valueOf(node), "node " + node + " is not responding" + route);
     }
 
-    /** The other clock was read at some time between question and answer, so a slow answer is no difference. */
-    static Optional<Finding> clock(long node, long sent, long theirs, long received) {
-        long least = Math.max(theirs - received, sent - theirs);
-        return least < CLOCK_MILLIS
-                ? Optional.empty()
-                : Optional.of(new Finding(
-                        AlarmKind.CLOCK,
-                        String.valueOf(node),
-                        "the clock of node " + node + " is " + least / 1000 + " s "
-                                + (theirs > received ? "ahead" : "behind")));
+    /** By node, the clocks that differ from the median. Of two in the middle, the median is the one nearer to this node's clock. */
+    static Map<Long, Finding> clocks(long self, Map<Long, Skew> others) {
+        Map<Long, Skew> all = new TreeMap<>(others);
+        all.put(self, Skew.NONE);
+        List<Skew> sorted = all.values().stream()
+                .sorted(Comparator.comparingLong(Skew::estimate))
+                .toList();
+        Skew lower = sorted.get((sorted.size() - 1) / 2);
+        Skew upper = sorted.get(sorted.size() / 2);
+        Skew median = Math.abs(lower.estimate()) <= Math.abs(upper.estimate()) ? lower : upper;
+        Map<Long, Finding> findings = new TreeMap<>();
+        all.forEach((node, skew) -> {
+            long ahead = skew.min() - median.max();
+            long least = Math.max(ahead, median.min() - skew.max());
+            if (least >= CLOCK_MILLIS) {
+                String text =
+                        "the clock of node " + node + " is " + least / 1000 + " s " + (ahead > 0 ? "ahead" : "behind");
+                findings.put(node, new Finding(AlarmKind.CLOCK, String.valueOf(node), text));
+            }
+        });
+        return findings;
     }
 }

@@ -19,6 +19,7 @@ import org.rmqtt.api.operation.Alarm;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.RecentRows;
+import org.rmqtt.http.api.watch.PeerWatch.Skew;
 
 class AlarmsTest {
     @TempDir
@@ -88,13 +89,28 @@ class AlarmsTest {
 
     @Test
     void aSlowAnswerIsNoWrongClock() {
-        assertThat(PeerWatch.clock(2, 10_000, 14_000, 14_500)).isEmpty();
-        assertThat(PeerWatch.clock(2, 10_000, 14_000, 10_500))
-                .map(Finding::text)
-                .contains("the clock of node 2 is 3 s ahead");
-        assertThat(PeerWatch.clock(2, 10_000, 5000, 10_500))
-                .map(Finding::text)
-                .contains("the clock of node 2 is 5 s behind");
+        assertThat(clocks(Map.of(2L, Skew.of(10_000, 14_000, 14_500)))).isEmpty();
+        assertThat(clocks(Map.of(2L, Skew.of(10_000, 14_000, 10_500))))
+                .containsExactly("the clock of node 2 is 3 s ahead");
+        assertThat(clocks(Map.of(2L, Skew.of(10_000, 5000, 10_500))))
+                .containsExactly("the clock of node 2 is 5 s behind");
+    }
+
+    private static List<String> clocks(Map<Long, Skew> others) {
+        return PeerWatch.clocks(1, others).values().stream().map(Finding::text).toList();
+    }
+
+    @Test
+    void theClockAlarmNamesTheMinority() {
+        Skew same = Skew.of(90_000, 90_005, 90_010);
+        Skew behind = Skew.of(90_000, 30_000, 90_010);
+
+        assertThat(clocks(Map.of(2L, same, 3L, behind))).containsExactly("the clock of node 3 is 60 s behind");
+        assertThat(clocks(Map.of(2L, behind, 3L, behind))).containsExactly("the clock of node 1 is 60 s ahead");
+        assertThat(PeerWatch.clocks(1, Map.of(2L, behind, 3L, behind, 4L, behind)))
+                .containsOnlyKeys(1L);
+        assertThat(PeerWatch.clocks(1, Map.of(2L, same, 3L, behind, 4L, behind, 5L, behind)))
+                .containsOnlyKeys(1L, 2L);
     }
 
     @Test
