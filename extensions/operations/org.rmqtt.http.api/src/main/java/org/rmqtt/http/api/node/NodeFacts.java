@@ -58,7 +58,9 @@ public final class NodeFacts {
         JsonObject json = begin();
         RuntimeMXBean runtime = ManagementFactory.getRuntimeMXBean();
         json.addProperty("connections", connections);
-        json.addProperty("boottime", Json.time(runtime.getStartTime()));
+        json.addProperty(
+                "boottime",
+                Json.time(bootMillis(runtime.getStartTime(), runtime.getUptime(), System.currentTimeMillis())));
         double[] loads = loads();
         json.addProperty("load1", loads[0]);
         json.addProperty("load5", loads[1]);
@@ -78,6 +80,12 @@ public final class NodeFacts {
         json.addProperty("heap_used", machine.totalMemory() - machine.freeMemory());
         json.addProperty("heap_max", machine.maxMemory());
         return json;
+    }
+
+    /** The start by the present setting of the system clock. Without a step it is the JVM's value, which does not jitter. */
+    static long bootMillis(long startMillis, long uptimeMillis, long nowMillis) {
+        long derived = nowMillis - uptimeMillis;
+        return Math.abs(derived - startMillis) < 1000 ? startMillis : derived;
     }
 
     private static double[] loads() throws IOException {
