@@ -270,8 +270,8 @@ public final class HttpApi implements ConfigurationListener {
         guarded = new GuardedServices(runtime.pluginMonitor());
         jvm = new JvmFigures();
         figures = new NodeFigures(runtime, () -> guarded.figures(figuresOfPlugins), jvm);
-        history = new History(data.resolve("http-api-history"), settings.retention(), System::currentTimeMillis);
-        replicas = new HistoryReplicas(data, () -> settings.retention(), System::currentTimeMillis);
+        history = new History(data.resolve("http-api-history"), settings.retention(), BrokerTime::millis);
+        replicas = new HistoryReplicas(data, () -> settings.retention(), BrokerTime::millis);
         PluginActions plugins = new PluginActions(
                 registry, configurations, config, keys, () -> guarded.figures(figuresOfPlugins), executor, tokens);
         NodeFacts facts = new NodeFacts(

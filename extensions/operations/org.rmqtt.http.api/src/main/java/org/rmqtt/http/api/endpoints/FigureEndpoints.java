@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.figures.HistoryReplicas;
 import org.rmqtt.http.api.figures.HistorySum;
 import org.rmqtt.http.api.figures.NodeFigures;
@@ -155,6 +156,7 @@ final class FigureEndpoints {
             with.addProperty("names", request.text("names"));
         }
         with.addProperty("since", System.currentTimeMillis() - (minutes == 0 ? 5 : minutes) * 60_000);
+        with.addProperty("offset", BrokerTime.clock().offsetMillis());
         with.addProperty("limit", request.limit(HISTORY_ROWS));
         with.addProperty("window", request.number("merge_window", 0, 0, MAX_MINUTES * 60));
         return with;

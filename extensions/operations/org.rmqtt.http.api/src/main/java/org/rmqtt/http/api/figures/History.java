@@ -7,14 +7,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.Json;
 
 /**
  * The figures of the past: the newest samples are in memory, and one a minute is in a file for as long as is wanted. The file
- * is read only when somebody asks for what is older than the samples in memory. Thread-safe.
+ * is read only when somebody asks for what is older than the samples in memory. Samples are stamped in broker time, so a
+ * step of the system clock does not age them. Thread-safe.
  */
 public final class History {
     /** How many samples are in memory; at about 1 KB each. */
@@ -34,7 +38,7 @@ public final class History {
     /**
      * A history that goes on where the file ends.
      *
-     * @param clock milliseconds since the epoch
+     * @param clock the broker time
      */
     public History(Path file, Duration retention, LongSupplier clock) {
         this(file, retention, clock, IN_MEMORY);
@@ -96,11 +100,15 @@ public final class History {
      * Samples of one kind.
      *
      * @param with {@code kind}: stats or metrics; {@code since}: from when on; {@code limit}: how many at most, the newest;
-     *     {@code window}: seconds of which only the last sample is given, 0 for all
+     *     {@code window}: seconds of which only the last sample is given, 0 for all; {@code offset}: how far the broker time is
+     *     ahead of the reader's system clock, which applies to all times in the query and the result
      */
     public JsonElement read(JsonObject with) {
         String kind = with.get("kind").getAsString();
-        long since = Math.max(with.get("since").getAsLong(), oldest());
+        long offset = with.has("offset")
+                ? with.get("offset").getAsLong()
+                : BrokerTime.clock().offsetMillis();
+        long since = Math.max(with.get("since").getAsLong(), oldest() - offset);
         int limit = with.get("limit").getAsInt();
         long window = Math.max(1, with.get("window").getAsLong() * 1000);
         TreeMap<Long, Sample> found = new TreeMap<>();
@@ -108,20 +116,35 @@ public final class History {
         synchronized (this) {
             inMemory = List.copyOf(newest);
         }
-        if (inMemory.isEmpty() || inMemory.get(0).ts() > since) {
-            file.read(sample -> take(found, sample, since, window, limit));
+        Consumer<Sample> collect = sample ->
+                take(found, new Sample(sample.ts() - offset, sample.names(), sample.values()), since, window, limit);
+        if (inMemory.isEmpty() || inMemory.get(0).ts() - offset > since) {
+            file.read(collect);
         }
-        inMemory.forEach(sample -> take(found, sample, since, window, limit));
+        inMemory.forEach(collect);
         JsonArray data = new JsonArray();
         List<String> wanted =
                 List.of(with.has("names") ? with.get("names").getAsString().split(",") : new String[] {""});
         found.values().forEach(sample -> data.add(row(sample, kind, wanted)));
         JsonObject json = new JsonObject();
         json.addProperty("from", since);
-        json.addProperty("to", clock.getAsLong());
+        json.addProperty("to", clock.getAsLong() - offset);
         json.addProperty("count", data.size());
         json.add("data", data);
         return json;
+    }
+
+    /** Whether no sample is within the retention period. */
+    boolean isExpired() {
+        long oldest = oldest();
+        synchronized (this) {
+            if (!newest.isEmpty()) {
+                return newest.getLast().ts() < oldest;
+            }
+        }
+        LongSummaryStatistics stored = new LongSummaryStatistics();
+        file.read(sample -> stored.accept(sample.ts()));
+        return stored.getMax() < oldest;
     }
 
     private synchronized long oldest() {

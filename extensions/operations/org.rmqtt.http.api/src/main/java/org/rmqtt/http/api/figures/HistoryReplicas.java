@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class HistoryReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryReplicas.class);
     private static final String FILE = "http-api-history-node-";
+
+    /** A replica, or what an interrupted trim has left of one. */
+    private static final Pattern NAME = Pattern.compile(FILE + "(\\d{1,18})(\\.new)?");
 
     /** An hour at the default sample interval. */
     private static final int IN_MEMORY = 720;
@@ -27,7 +32,7 @@ public final class HistoryReplicas {
     private final LongSupplier clock;
     private final Map<Long, History> replicas = new ConcurrentHashMap<>();
 
-    /** Continues from the files in a directory; the clock gives milliseconds since the epoch. */
+    /** Continues from the files in a directory; the clock gives the broker time. */
     public HistoryReplicas(Path directory, Supplier<Duration> retention, LongSupplier clock) {
         this.directory = directory;
         this.retention = retention;
@@ -66,16 +71,16 @@ public final class HistoryReplicas {
 
     /** Deletes the replicas that have had no sample for the retention period, such as those of removed nodes. */
     public void deleteExpired() {
-        long oldest = clock.getAsLong() - retention.get().toMillis();
-        replicas.keySet().removeIf(node -> !Files.exists(directory.resolve(FILE + node)));
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, FILE + "*")) {
             for (Path file : files) {
-                if (Files.getLastModifiedTime(file).toMillis() < oldest) {
+                Matcher name = NAME.matcher(file.getFileName().toString());
+                if (name.matches() && of(Long.parseLong(name.group(1))).isExpired()) {
                     Files.delete(file);
                 }
             }
         } catch (IOException e) {
             LOG.warn("Failed to delete expired metrics history in {}: {}", directory, e.toString());
         }
+        replicas.keySet().removeIf(node -> !Files.exists(directory.resolve(FILE + node)));
     }
 }

@@ -60,9 +60,10 @@ class HistoryReplicasTest {
 
     @Test
     void aReplicaIsDeletedAfterTheRetentionPeriod() throws IOException {
-        Path file = Files.setLastModifiedTime(directory.resolve("http-api-history-node-2"), FileTime.fromMillis(now));
+        Path file = Files.setLastModifiedTime(directory.resolve("http-api-history-node-2"), FileTime.fromMillis(0));
         replicas.deleteExpired();
-        assertThat(file).exists();
+        open().deleteExpired();
+        assertThat(file).as("written before a step of the system clock").exists();
         now += RETENTION.toMillis() + 1;
         replicas.deleteExpired();
         assertThat(file).doesNotExist();

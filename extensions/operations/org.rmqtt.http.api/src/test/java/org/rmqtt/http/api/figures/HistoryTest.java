@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.http.api.http.Json;
 
 /** Samples in memory and in the file. */
 class HistoryTest {
@@ -78,6 +79,22 @@ class HistoryTest {
         sample(MINUTE, 7, 5);
         open();
         assertThat(published(0, 100, 0)).containsExactly(1_000_000_000_000L, 13_000_000_000_000L, 5L);
+    }
+
+    @Test
+    void afterAClockStepAllSamplesAreShownInTheNewSystemTime() {
+        sample(MINUTE, 1, 10);
+        open();
+        sample(MINUTE, 2, 20);
+        for (long step : new long[] {30 * DAY, -30 * DAY}) {
+            long system = now + step;
+            JsonObject query = Json.of("kind", "metrics", "since", system - 5 * MINUTE, "limit", 10, "window", 0);
+            query.addProperty("offset", -step);
+
+            assertThat(Json.rows(history.read(query).getAsJsonObject().get("data")))
+                    .extracting(row -> row.get("ts").getAsLong())
+                    .containsExactly(system - MINUTE, system);
+        }
     }
 
     @Test
