@@ -12,13 +12,16 @@ import java.util.Objects;
  * @param rules looked at before any authoriser is asked
  * @param lists attributes with several values, such as roles
  * @param limits replace those of the listener; they are read once, at CONNECT
+ * @param deadlineMillis like {@code endMillis}, but in {@linkplain org.rmqtt.api.time.BrokerTime broker time}: for an end that is a
+ *     duration and not a date. The earlier of the two applies
  */
 public record Grant(
         Map<String, String> attributes,
         long endMillis,
         List<TopicRule> rules,
         Map<String, List<String>> lists,
-        ClientLimits limits) {
+        ClientLimits limits,
+        long deadlineMillis) {
     /** The connection has no end. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -33,6 +36,16 @@ public record Grant(
         Objects.requireNonNull(limits, "limits");
     }
 
+    /** A grant without a deadline. */
+    public Grant(
+            Map<String, String> attributes,
+            long endMillis,
+            List<TopicRule> rules,
+            Map<String, List<String>> lists,
+            ClientLimits limits) {
+        this(attributes, endMillis, rules, lists, limits, NEVER);
+    }
+
     /** A grant without limits. */
     public Grant(
             Map<String, String> attributes, long endMillis, List<TopicRule> rules, Map<String, List<String>> lists) {
@@ -42,6 +55,11 @@ public record Grant(
     /** A grant without lists. */
     public Grant(Map<String, String> attributes, long endMillis, List<TopicRule> rules) {
         this(attributes, endMillis, rules, Map.of());
+    }
+
+    /** The same grant with another {@link #deadlineMillis}. */
+    public Grant withDeadline(long brokerMillis) {
+        return new Grant(attributes, endMillis, rules, lists, limits, brokerMillis);
     }
 
     /** The values of an attribute: those of its list, or else its single value; empty if there is none. */

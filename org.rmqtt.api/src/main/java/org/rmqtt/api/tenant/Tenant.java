@@ -98,7 +98,7 @@ public final class Tenant {
                 client.version(),
                 client.superuser(),
                 client.connection(),
-                new Grant(attributes, grant.endMillis(), grant.rules(), lists, grant.limits()),
+                new Grant(attributes, grant.endMillis(), grant.rules(), lists, grant.limits(), grant.deadlineMillis()),
                 client.password());
     }
 

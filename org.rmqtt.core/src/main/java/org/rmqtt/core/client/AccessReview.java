@@ -5,6 +5,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.metrics.Counter;
@@ -49,7 +50,10 @@ final class AccessReview {
 
     /** Once a second. */
     void tick(long nowMillis) {
-        if (nowMillis >= client.client().grant().endMillis()) {
+        Grant grant = client.client().grant();
+        if (nowMillis >= grant.endMillis()
+                || (grant.deadlineMillis() != Grant.NEVER
+                        && client.context().env().currentTimeMillis() >= grant.deadlineMillis())) {
             client.context().counters().add(Counter.AUTH_EXPIRED);
             client.expel(ReasonCode.MAXIMUM_CONNECT_TIME, "its credentials have expired");
         } else if (retryInSeconds > 0 && --retryInSeconds == 0) {

@@ -85,4 +85,9 @@ public final class BrokerAccess {
     public static void setEvictionAge(Broker broker, Duration age) {
         broker.eviction().setMinOffline(age);
     }
+
+    /** Adds a plug-in's hooks. */
+    public static void append(Broker broker, Object plugin) {
+        broker.hooks().append(plugin);
+    }
 }

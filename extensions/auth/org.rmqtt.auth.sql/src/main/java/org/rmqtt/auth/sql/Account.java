@@ -39,15 +39,16 @@ record Account(Map<String, String> row, List<Map<String, String>> rules) {
     }
 
     /** An {@link IllegalArgumentException} says which rule is wrong. */
-    AuthDecision.Allow allow(ClientInfo client, boolean disconnect, long endMillis) {
+    AuthDecision.Allow allow(ClientInfo client, boolean disconnect, long deadlineMillis) {
         Map<String, String> attributes = new HashMap<>(row);
         attributes.remove(HASH);
         return new AuthDecision.Allow(
                 TRUE.contains(row.getOrDefault(SUPERUSER, "")),
                 new Grant(
-                        attributes,
-                        endMillis,
-                        Grants.rules(rules.stream().map(Account::entry).toList(), client, disconnect)));
+                                attributes,
+                                Grant.NEVER,
+                                Grants.rules(rules.stream().map(Account::entry).toList(), client, disconnect))
+                        .withDeadline(deadlineMillis));
     }
 
     /** A row as an entry of RMQTT's {@code acl} list. A value that cannot be converted stays, and is reported there. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.security.PasswordDigest;
+import org.rmqtt.api.time.BrokerTime;
 
 /**
  * The accounts of recent logins, with the password that was right. An entry saves computing the hash again, and replaces the database
@@ -51,9 +52,9 @@ final class AccountCache {
         Optional.ofNullable(entries.remove(parameters)).ifPresent(old -> bytes -= old.bytes());
     }
 
-    /** When a connection ends that is admitted now without the database, in milliseconds since the epoch. */
-    long endMillis() {
-        return System.currentTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ttlNanos);
+    /** When a connection ends that is admitted now without the database, in broker time. */
+    long deadlineMillis() {
+        return BrokerTime.millis() + TimeUnit.NANOSECONDS.toMillis(ttlNanos);
     }
 
     synchronized void put(List<String> parameters, PasswordDigest password, Account account) {

@@ -150,7 +150,7 @@ public final class SqlAuth implements Authenticator, PluginFigures, AlarmSource 
     /** The user may have been deleted meanwhile, so the connection expires. */
     private AuthDecision allowUnverified(ClientInfo client, Account known, Setup now) {
         cached.increment();
-        return known.allow(client, now.disconnects(), now.cache().endMillis());
+        return known.allow(client, now.disconnects(), now.cache().deadlineMillis());
     }
 
     private static AuthDecision check(ClientInfo client, byte[] password, Account account, Setup now) {
