@@ -90,7 +90,7 @@ public sealed interface BrokerEvent {
      * A connection has ended; the reason is that of the DISCONNECT of either side, or what came closest.
      *
      * @param connectionNumber that of its {@link ClientConnected}
-     * @param failedNode 0, or the node that had the connection and has been declared down. Then the client of a clean session has only
+     * @param failedNode 0, or the node that had the connection and is down or unresponsive. Then the client of a clean session has only
      *     its client id
      */
     record ClientDisconnected(

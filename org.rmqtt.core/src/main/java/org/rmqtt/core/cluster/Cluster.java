@@ -78,6 +78,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     private final RejoinBarrier rejoinBarrier;
     private final LeaveSteps steps;
     private final ClientDrain clientDrain;
+    private final UnconfirmedDisconnects disconnects;
     private final LogSuspension suspension;
     private final StateSwitch stateSwitch;
 
@@ -157,6 +158,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
         steps = new LeaveSteps(env, parts.loops(), operations, state, hub);
         clientDrain = new ClientDrain(parts, operations, hub, steps);
         suspension = new LogSuspension(parts, operations, state, replica, inboxes, liveness, sender, readiness, steps);
+        disconnects = new UnconfirmedDisconnects(id, node.presence(), hub::hears);
         stateSwitch = new StateSwitch(
                 parts,
                 node,
@@ -169,6 +171,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                 capacity,
                 conflicts,
                 clientDrain,
+                disconnects,
                 this::rejoin);
 
         parts.side().followLog(hub::applied, hub.reports()::isAppliedEverywhere, isolation::catchUp);
@@ -203,6 +206,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                         unreplicated,
                         capacity,
                         finalizer,
+                        disconnects,
                         replica,
                         parts.counters()),
                 message -> copies.current(message.topic(), message));

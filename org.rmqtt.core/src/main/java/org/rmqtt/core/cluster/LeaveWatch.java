@@ -81,6 +81,11 @@ final class LeaveWatch implements StateObserver {
     }
 
     @Override
+    public void connectionEnded(ClientRecord client, NodeRef by, long commandIndex) {
+        followers.connectionEnded(client, by, commandIndex);
+    }
+
+    @Override
     public void nodeGone(NodeRef node, Gone how) {
         if (node.equals(own)) {
             leaves = true;

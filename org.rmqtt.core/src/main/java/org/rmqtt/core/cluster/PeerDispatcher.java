@@ -13,6 +13,7 @@ import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
@@ -35,6 +36,7 @@ record PeerDispatcher(
         UnreplicatedData unreplicated,
         CapacityMonitor capacityMonitor,
         Finalizer finalizer,
+        UnconfirmedDisconnects disconnects,
         StateReplica replica,
         Counters counters)
         implements PeerItems {
@@ -105,12 +107,14 @@ record PeerDispatcher(
     }
 
     @Override
-    public void onHeartbeat(long fromNode, HeartbeatProto heartbeat, long applied) {
+    public void onHeartbeat(NodeRef from, HeartbeatProto heartbeat, long applied) {
+        long fromNode = from.id();
         witnesses.onHeartbeat(fromNode, heartbeat);
         liveness.onHeartbeat(fromNode, heartbeat);
         retained.onHeartbeat(fromNode, heartbeat);
         unreplicated.onHeartbeat(fromNode, heartbeat);
         finalizer.onHeartbeat(fromNode, heartbeat);
+        disconnects.confirm(from, applied);
         if (replica.contradicts(heartbeat.getDigestIndex(), heartbeat.getDigest())) {
             counters.add(Counter.STATE_MISMATCH);
             LOG.error(

@@ -49,6 +49,7 @@ final class StateSwitch implements StateReplica.Watcher {
     private final CapacityMonitor capacity;
     private final QueueConflicts conflicts;
     private final ClientDrain clientDrain;
+    private final UnconfirmedDisconnects disconnects;
 
     /** Starts to rejoin once the given hold is in effect. */
     private final Consumer<PublisherHold.Hold> rejoin;
@@ -65,6 +66,7 @@ final class StateSwitch implements StateReplica.Watcher {
             CapacityMonitor capacity,
             QueueConflicts conflicts,
             ClientDrain clientDrain,
+            UnconfirmedDisconnects disconnects,
             Consumer<PublisherHold.Hold> rejoin) {
         this.parts = parts;
         this.node = node;
@@ -77,6 +79,7 @@ final class StateSwitch implements StateReplica.Watcher {
         this.capacity = capacity;
         this.conflicts = conflicts;
         this.clientDrain = clientDrain;
+        this.disconnects = disconnects;
         this.rejoin = rejoin;
     }
 
@@ -111,9 +114,10 @@ final class StateSwitch implements StateReplica.Watcher {
                         state,
                         inboxes,
                         List.of(hub.early(), inboxes),
-                        List.of(inboxes.late(), node.reaper(), new OwnFate(), liveness, hub, sweeper),
+                        List.of(inboxes.late(), node.reaper(), new OwnFate(), liveness, hub, sweeper, disconnects),
                         tellMoves));
         sweeper.attach();
+        disconnects.retain(state.nodes());
         inboxes.follow(state, ref);
         hub.join(ref, state.nodes());
         replica.joined();

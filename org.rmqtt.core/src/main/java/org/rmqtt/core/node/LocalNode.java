@@ -1,5 +1,6 @@
 package org.rmqtt.core.node;
 
+import org.rmqtt.core.session.Presence;
 import org.rmqtt.core.session.SessionReaper;
 
 /** The standalone state of this node, and the thread and the tools with which a cluster replaces it. */
@@ -11,6 +12,7 @@ public final class LocalNode implements AutoCloseable {
     private final StateInstaller installer;
     private final SessionReaper reaper;
     private final StandaloneLog standalone;
+    private final Presence presence;
 
     /** A node without a log; {@link StandaloneLog#start} gives it one. */
     public LocalNode(NodeParts parts) {
@@ -25,6 +27,7 @@ public final class LocalNode implements AutoCloseable {
                 parts.presence());
         reaper = new SessionReaper(parts.env(), parts.registry());
         standalone = new StandaloneLog(parts, operations, installer, reaper);
+        presence = parts.presence();
     }
 
     public Operations operations() {
@@ -37,6 +40,10 @@ public final class LocalNode implements AutoCloseable {
 
     public SessionReaper reaper() {
         return reaper;
+    }
+
+    public Presence presence() {
+        return presence;
     }
 
     public StandaloneLog standalone() {

@@ -6,13 +6,13 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerEvent.Handshake;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.plugin.EventType;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.LastConnect;
 import org.rmqtt.state.StateObserver;
 
 /**
@@ -31,6 +31,15 @@ public final class Presence implements StateObserver {
     private final ConcurrentHashMap<String, Online> online = new ConcurrentHashMap<>();
 
     private record Online(Session session, long number) {}
+
+    /** What the replicated state knows of a connection on another node. */
+    public record RemoteConnection(long nodeId, String clientId, long number, LastConnect lastConnect) {
+        /** The client's current connection. */
+        public static RemoteConnection of(ClientRecord client) {
+            return new RemoteConnection(
+                    client.owner().id(), client.clientId(), client.connectionNumber(), client.lastConnect());
+        }
+    }
 
     /** For the sessions of one node. */
     public Presence(Environment env, long nodeId, Events events, SessionRegistry registry) {
@@ -119,19 +128,25 @@ public final class Presence implements StateObserver {
 
     @Override
     public void connectionLost(ClientRecord client, NodeRef reporter) {
-        if (reporter.id() == nodeId && events.wants(EventType.CLIENT_DISCONNECTED)) {
-            ClientInfo last =
-                    LastConnects.client(client.clientId(), client.lastConnect().proto());
-            long failed = client.owner().id();
+        if (reporter.id() == nodeId) {
+            reportLost(RemoteConnection.of(client), "was declared down");
+        }
+    }
+
+    /** Reports the end of a connection on behalf of its node. {@code failure} says what happened to that node. */
+    public void reportLost(RemoteConnection connection, String failure) {
+        if (events.wants(EventType.CLIENT_DISCONNECTED)) {
             events.emit(
                     EventType.CLIENT_DISCONNECTED,
                     new BrokerEvent.ClientDisconnected(
-                            last,
+                            LastConnects.client(
+                                    connection.clientId(),
+                                    connection.lastConnect().proto()),
                             ReasonCode.SERVER_UNAVAILABLE,
-                            "node " + failed + " was declared down",
+                            "node " + connection.nodeId() + " " + failure,
                             env.currentTimeMillis(),
-                            client.connectionNumber(),
-                            failed));
+                            connection.number(),
+                            connection.nodeId()));
         }
     }
 

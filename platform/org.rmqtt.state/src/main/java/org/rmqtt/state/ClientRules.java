@@ -50,6 +50,7 @@ final class ClientRules {
                 && !client.ownership.discardsFor(claimant);
         if (client != null) {
             data.touch(client);
+            announceEnd(client, command.origin());
             settleWill(client, !present);
         }
         Ownership ownership = (client == null ? Ownership.NONE : client.ownership).claimedBy(claimant, data.timeMillis);
@@ -89,6 +90,12 @@ final class ClientRules {
         }
         data.observer().changed(client);
         return reply;
+    }
+
+    private void announceEnd(ClientRecord client, NodeRef by) {
+        if (client.online && !client.owner.equals(by)) {
+            data.observer().connectionEnded(client, by, data.appliedIndex);
+        }
     }
 
     private long nextNumber(long lowest) {
@@ -151,6 +158,7 @@ final class ClientRules {
             client = data.create(command.clientId());
         } else {
             data.touch(client);
+            announceEnd(client, command.origin());
             willIsUnsent |= data.obligations.pendingWill(command.clientId()) != null;
             settleWill(client, false);
         }
@@ -250,7 +258,9 @@ final class ClientRules {
     }
 
     CommandReply terminated(Command.Terminated command) {
-        end(data.clients.get(command.clientId()), command.isEviction() ? Removal.EVICTED : Removal.TERMINATED);
+        ClientRecord client = data.clients.get(command.clientId());
+        announceEnd(client, command.origin());
+        end(client, command.isEviction() ? Removal.EVICTED : Removal.TERMINATED);
         return CommandReply.Accepted.INSTANCE;
     }
 

@@ -46,6 +46,9 @@ public interface StateObserver {
     /** The owner of a connected client is down, and {@code reporter} is the one node that is to report that. */
     default void connectionLost(ClientRecord client, Command.NodeRef reporter) {}
 
+    /** The command of this index, from node {@code by}, is about to end a connection on another node. */
+    default void connectionEnded(ClientRecord client, Command.NodeRef by, long index) {}
+
     /** A node waits until every node has applied the command of this index. */
     default void reportWanted(Command.NodeRef by, long index) {}
 

@@ -99,6 +99,13 @@ public final class StateObservers implements StateObserver {
     }
 
     @Override
+    public void connectionEnded(ClientRecord client, Command.NodeRef by, long index) {
+        for (StateObserver observer : all) {
+            observer.connectionEnded(client, by, index);
+        }
+    }
+
+    @Override
     public void reportWanted(Command.NodeRef by, long index) {
         for (StateObserver observer : all) {
             observer.reportWanted(by, index);

@@ -34,7 +34,7 @@ final class FrameInbox {
             if (network != null && !frame.heartbeat.getReachableList().contains(hub.ownId())) {
                 network.oneWay().onMissedBy(fromNode);
             }
-            hub.items().onHeartbeat(fromNode, frame.heartbeat, frame.applied);
+            hub.items().onHeartbeat(new NodeRef(fromNode, frame.senderIncarnation), frame.heartbeat, frame.applied);
         }
         if (frame.count > 0) {
             LaneSet home = homes.computeIfAbsent(PeerHub.laneKey(fromNode, lane), key -> home(lane));

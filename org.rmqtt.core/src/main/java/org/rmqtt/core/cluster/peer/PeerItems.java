@@ -4,6 +4,7 @@ import java.util.Collection;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.limits.capacity.Capacity;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
@@ -63,5 +64,5 @@ public interface PeerItems {
     default void onStorageReport(long fromNode, Capacity capacity) {}
 
     /** A sign of life; on a network thread. */
-    void onHeartbeat(long fromNode, HeartbeatProto heartbeat, long applied);
+    void onHeartbeat(NodeRef from, HeartbeatProto heartbeat, long applied);
 }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerEvent.ClientConnected;
 import org.rmqtt.api.event.BrokerEvent.ClientDisconnected;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.broker.BrokerAccess;
 import org.rmqtt.simulator.PresenceCheck;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
@@ -86,6 +88,65 @@ class PresenceTest extends BroadcastScenario {
                     .extracting(ClientDisconnected::failedNode)
                     .containsExactly(1L);
         }
+    }
+
+    private void assertReportedOnceForNodeOne(String id) {
+        until("node 1 is down", () -> incarnation(1) == null);
+        settle();
+        assertThat(disconnects(id)).singleElement().satisfies(event -> {
+            assertThat(event.failedNode()).isEqualTo(1);
+            assertThat(event.connectionNumber()).isEqualTo(numbers(id).get(0));
+        });
+    }
+
+    @Seeded
+    void aClientThatReconnectsBeforeTheFailoverIsReportedFirstAsDisconnected(long seed) {
+        start(seed, 3);
+        clean("device", 1);
+        settle();
+
+        cluster.node(1).kill();
+        until("node 1 is unresponsive", () -> BrokerAccess.silentNodes(broker(2))
+                .contains(1L));
+        clean("device", 2);
+
+        assertReportedOnceForNodeOne("device");
+        assertThat(service.eventsOf("device")).last().isInstanceOf(ClientConnected.class);
+    }
+
+    @Seeded
+    void aConnectionThatEndsBeforeItsNodeIsSuspectedIsReportedAtTheFailover(long seed) {
+        start(seed, 3);
+        clean("clean", 1);
+        persistent("persistent", 1);
+        clean("kicked", 1);
+        settle();
+
+        cluster.node(1).pause();
+        CompletionStage<Boolean> kick = runtime(2).kick("kicked");
+        clean("clean", 2);
+        persistent("persistent", 3);
+        await(kick);
+
+        List.of("clean", "persistent", "kicked").forEach(this::assertReportedOnceForNodeOne);
+        assertThat(service.isOnline("clean")).isTrue();
+        assertThat(service.isOnline("persistent")).isTrue();
+    }
+
+    @Seeded
+    void aTakeOverThatItsNodeHasReportedIsNotRepeatedAtTheFailover(long seed) {
+        start(seed, 3);
+        clean("device", 1);
+        clean("device", 2);
+        cluster.scheduler().runFor(cluster.settings().downTimeout().toMillis());
+
+        cluster.node(1).kill();
+        until("node 1 is down", () -> incarnation(1) == null);
+        settle();
+
+        assertThat(disconnects("device"))
+                .extracting(ClientDisconnected::failedNode)
+                .containsExactly(0L);
     }
 
     @Seeded

@@ -362,7 +362,7 @@ final class MiniNode implements PeerItems {
     }
 
     @Override
-    public void onHeartbeat(long fromNode, HeartbeatProto heartbeat, long applied) {
+    public void onHeartbeat(NodeRef from, HeartbeatProto heartbeat, long applied) {
         // nobody is asked for signs of life
     }
 }
