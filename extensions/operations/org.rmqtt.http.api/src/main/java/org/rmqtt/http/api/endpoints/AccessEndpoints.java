@@ -21,6 +21,7 @@ import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.AccessActions;
+import org.rmqtt.http.api.node.AddressTerm;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.NodeQueries;
@@ -251,8 +252,9 @@ public final class AccessEndpoints {
 
     private CompletionStage<Reply> bans(Request request) {
         String part = Objects.requireNonNullElse(request.text("_like_value"), "");
+        AddressTerm term = new AddressTerm(part);
         return Endpoints.done(Json.array(keeper().all().stream()
-                .filter(ban -> ban.value().contains(part))
+                .filter(ban -> ban.value().contains(part) || term.matches(ban.value()))
                 .limit(request.limit())
                 .map(AccessEndpoints::show)
                 .toList()));

@@ -2,6 +2,7 @@ package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,7 @@ import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
+import org.rmqtt.http.api.node.AddressTerm;
 
 /** RMQTT's routes for the bans of {@code rmqtt-flapping}. */
 public record FlappingEndpoints(Supplier<Optional<FlappingBans>> plugin) {
@@ -41,13 +43,17 @@ public record FlappingEndpoints(Supplier<Optional<FlappingBans>> plugin) {
     private CompletionStage<Reply> list(Request request) {
         Optional<Ban.Kind> kind = Optional.ofNullable(request.text("dimension")).map(FlappingEndpoints::kind);
         String key = request.text("key");
+        AddressTerm term = new AddressTerm(Objects.requireNonNullElse(key, ""));
         long offset = request.number("offset", 0, 0, Integer.MAX_VALUE);
         int limit = request.limit();
         Optional<FlappingBans> flapping = plugin.get();
         List<FlappingBans.Entry> all = flapping.map(FlappingBans::all).orElse(List.of());
         List<FlappingBans.Entry> matching = all.stream()
                 .filter(entry -> kind.isEmpty() || entry.ban().kind() == kind.get())
-                .filter(entry -> key == null || entry.ban().value().equals(key))
+                .filter(entry -> key == null
+                        || entry.ban().value().equals(key)
+                        || (entry.ban().kind() == Ban.Kind.IPADDR
+                                && term.matches(entry.ban().value())))
                 .toList();
         return Endpoints.done(Json.of(
                 "available", flapping.filter(FlappingBans::isCounting).isPresent(),

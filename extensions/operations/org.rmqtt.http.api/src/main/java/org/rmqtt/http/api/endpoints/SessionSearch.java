@@ -120,6 +120,7 @@ public record SessionSearch(NodeQueries queries, BrokerRuntime runtime, Executor
         Body body = new Body("", with);
         String text = body.text("text", "").toLowerCase(Locale.ROOT);
         String listener = body.text("listener", null);
+        Predicate<ClientView> hasAddress = ClientQuery.hasAddress(body.text("text", ""));
         JsonElement persistent = with.get("persistent");
         // the broker's own sessions are no clients, so they are found only when asked for
         boolean withInternal = text.startsWith("$rmqtt") || ConnectionInfo.INNER.equals(listener);
@@ -130,7 +131,8 @@ public record SessionSearch(NodeQueries queries, BrokerRuntime runtime, Executor
                 .and(view -> persistent.isJsonNull() || persistent.getAsBoolean() == (view.expirySeconds() > 0))
                 .and(view -> ClientQuery.contains(view.client().clientId(), text)
                         || ClientQuery.contains(view.client().username(), text)
-                        || ClientQuery.contains(view.client().connection().remoteText(), text));
+                        || ClientQuery.contains(view.client().connection().remoteText(), text)
+                        || hasAddress.test(view));
     }
 
     private CompletionStage<JsonObject> own(JsonObject with) {

@@ -66,7 +66,9 @@ public final class ClientQuery {
         ClientQuery query = new ClientQuery();
         query.equal(with, "clientid", view -> view.client().clientId());
         query.equal(with, "username", view -> view.client().username());
-        query.equal(with, "ip_address", ClientQuery::address);
+        if (with.has("ip_address")) {
+            query.tests.add(hasAddress(with.get("ip_address").getAsString()));
+        }
         query.equal(with, "connected", view -> String.valueOf(view.connected()));
         query.equal(with, "clean_start", view -> String.valueOf(view.cleanStart()));
         query.equal(with, "session_present", view -> String.valueOf(view.sessionPresent()));
@@ -77,6 +79,12 @@ public final class ClientQuery {
         query.range(with, "connected_at", view -> BrokerTime.toSystem(view.connectedMillis()));
         query.range(with, "mqueue_len", ClientView::queueMessages);
         return view -> query.tests.stream().allMatch(test -> test.test(view));
+    }
+
+    /** Tests for the clients with an IP address, in any notation. */
+    public static Predicate<ClientView> hasAddress(String text) {
+        AddressTerm term = new AddressTerm(text);
+        return view -> term.matches(address(view));
     }
 
     private interface Text {

@@ -15,6 +15,7 @@ import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
+import org.rmqtt.http.api.node.AddressTerm;
 import org.rmqtt.http.api.node.NodeAnswers;
 import org.rmqtt.http.api.node.NodeQueries;
 
@@ -61,12 +62,13 @@ public final class Refusals {
         Body query = new Body("", with);
         String name = query.word("listener", null);
         String text = query.word("text", "").toLowerCase(Locale.ROOT);
+        AddressTerm term = new AddressTerm(query.word("text", ""));
         List<ListenerInfo> selected = listeners.stream()
                 .filter(listener -> name == null || name.equals(listener.name()))
                 .toList();
         List<JsonObject> rows = selected.stream()
                 .flatMap(listener -> listener.refusedClients().stream()
-                        .filter(client -> contains(client, text))
+                        .filter(client -> contains(client, text) || term.matches(address(client)))
                         .map(client -> row(listener, client)))
                 .sorted(NodeAnswers.by("ts").reversed())
                 .toList();
