@@ -20,7 +20,14 @@ public final class HandshakeFailure {
     private static final String UNKNOWN_CA = "the client does not trust the CA of this listener's certificate";
     private static final String REJECTED = "the client rejected this listener's certificate";
     private static final String EXPIRED = "the client reports that this listener's certificate has expired";
+
+    /** Mosquitto's clients send this alert if the host name does not match. */
+    private static final String INTERNAL_ERROR = "the client aborted the handshake with TLS alert 80 (internal_error);"
+            + " check that this listener's certificate contains the host name that the client connects to";
+
     private static final Map<String, String> REASONS = Map.ofEntries(
+            Map.entry("alert_internal_error", INTERNAL_ERROR),
+            Map.entry("alert: internal_error", INTERNAL_ERROR),
             Map.entry("alert_unknown_ca", UNKNOWN_CA),
             Map.entry("alert: unknown_ca", UNKNOWN_CA),
             Map.entry("alert_certificate_unknown", REJECTED),
@@ -79,6 +86,7 @@ public final class HandshakeFailure {
     static String ofAlert(int description) {
         return switch (description) {
             case 48 -> UNKNOWN_CA;
+            case 80 -> INTERNAL_ERROR;
             case 45 -> EXPIRED;
             case 42, 43, 44, 46 -> REJECTED;
             default -> GENERAL + "the client sent TLS alert " + description;

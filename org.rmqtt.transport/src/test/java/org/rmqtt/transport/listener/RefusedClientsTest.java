@@ -22,6 +22,8 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.connection.RefusedClient;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.transport.fixture.LogLines;
@@ -209,21 +211,29 @@ class RefusedClientsTest {
         }
     }
 
-    /** OpenSSL 3.0 sends this alert before it has switched to the handshake keys. */
-    @Test
-    void readsAnUnencryptedAlertInTls13() throws Exception {
+    /** In TLS 1.3, OpenSSL 3.0 sends its alert before it has switched to the handshake keys. */
+    @ParameterizedTest
+    @CsvSource({
+        "TLSv1.3, 48, the client does not trust the CA of this listener's certificate",
+        "TLSv1.3, 80, certificate contains the host name",
+        "TLSv1.2, 80, certificate contains the host name"
+    })
+    void readsAnUnencryptedAlert(String version, byte alert, String reason) throws Exception {
         SSLEngine client = SSLContext.getDefault().createSSLEngine();
         client.setUseClientMode(true);
-        client.setEnabledProtocols(new String[] {"TLSv1.3"});
+        client.setEnabledProtocols(new String[] {version});
         ByteBuffer input = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
         client.wrap(ByteBuffer.allocate(0), input);
-        input.put(new byte[] {0x15, 3, 3, 0, 2, 2, 48});
+        input.put(new byte[] {0x15, 3, 3, 0, 2, 2, alert});
         try (Listening boringSsl = tls();
-                Listening jdk = tls("ciphers", new String[] {"TLS_AES_128_GCM_SHA256"})) {
+                Listening jdk = tls("ciphers", new String[] {
+                    "TLS_AES_128_GCM_SHA256",
+                    "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
+                    "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"
+                })) {
             for (Listening server : List.of(boringSsl, jdk)) {
                 send(server, Arrays.copyOf(input.array(), input.position()));
-                assertThat(reasons(server))
-                        .containsExactly("the client does not trust the CA of this listener's certificate");
+                assertThat(reasons(server)).singleElement().asString().contains(reason);
             }
         }
     }
