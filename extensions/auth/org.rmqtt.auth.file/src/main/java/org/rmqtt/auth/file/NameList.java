@@ -32,6 +32,7 @@ final class NameList {
     private static final Pattern ROUNDED_NUMBER = Pattern.compile("\\d([.,]\\d+)?E\\+\\d+");
     private static final Pattern PADDING = Pattern.compile("^\\h+|\\h+$");
     private static final Pattern DIGIT = Pattern.compile("\\d");
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
     private static final String NAME_THE_SEPARATOR =
             "put the name in double quotes, or declare the separator in a first line such as sep=;";
 
@@ -57,7 +58,8 @@ final class NameList {
         for (Row row = nextRow(separator); row != null; row = nextRow(separator)) {
             rows.add(row);
         }
-        boolean skips = header == Header.PRESENT || (header == Header.UNKNOWN && hasHeader(rows));
+        boolean skips = !hasCommentHeader(rows, separator, header)
+                && (header == Header.PRESENT || (header == Header.UNKNOWN && hasHeader(rows)));
         List<Name> names = new ArrayList<>();
         for (Row row : rows.subList(skips && !rows.isEmpty() ? 1 : 0, rows.size())) {
             if (!isDeclared) {
@@ -135,6 +137,38 @@ final class NameList {
         return new Row(first, PADDING.matcher(name).replaceAll("").strip(), isNameQuoted, used.toString(), isBlank);
     }
 
+    /** Whether the header is the line before the first row, which was read as a comment: {@code #} is a common title for row numbers. */
+    private boolean hasCommentHeader(List<Row> rows, String separator, Header header) {
+        if (header == Header.ABSENT
+                || rows.isEmpty()
+                || rows.get(0).separators().isEmpty()
+                || isTitle(rows.get(0).name())) {
+            return false;
+        }
+        int line = rows.get(0).line() - 1;
+        while (line > 0 && lines.get(line - 1).replace(separator, "").isBlank()) {
+            line--;
+        }
+        String comment = line == 0 ? "" : lines.get(line - 1).strip();
+        if (!comment.startsWith("#") || comment.indexOf(separator, 1) < 0) {
+            return false;
+        }
+        String title = comment.substring(0, comment.indexOf(separator, 1)).strip();
+        if (isTitle(title.substring(1))) {
+            return true;
+        }
+        boolean isProse =
+                title.contains(" ") && !NUMBER.matcher(rows.get(0).name()).matches();
+        if (!isProse && header == Header.UNKNOWN) {
+            throw error(
+                    line,
+                    "\"" + title
+                            + "\" may be a header above row numbers, but the first column must have the user names;"
+                            + " if it has, pass --header, or --no-header if this line is a comment");
+        }
+        return !isProse;
+    }
+
     /** Names of devices usually have a digit, and titles have none. */
     private boolean hasHeader(List<Row> rows) {
         if (rows.isEmpty()) {
@@ -142,7 +176,7 @@ final class NameList {
         }
         Row first = rows.get(0);
         boolean isTable = !first.separators().isEmpty();
-        if (isTable && isTitle(first)) {
+        if (isTable && isTitle(first.name())) {
             return true;
         }
         List<Row> others = rows.subList(1, rows.size());
@@ -151,7 +185,7 @@ final class NameList {
         boolean lacksDigit = !hasDigit(first) && (isTable || others.stream().allMatch(NameList::hasDigit));
         // a plain list may well begin with "admin"
         boolean isExport = isTable || file.toLowerCase(Locale.ROOT).endsWith(".csv");
-        if (isTitle(first) || (isExport && !others.isEmpty() && (hasOnlySpace || lacksDigit))) {
+        if (isTitle(first.name()) || (isExport && !others.isEmpty() && (hasOnlySpace || lacksDigit))) {
             throw error(
                     first.line(),
                     "\"" + first.name()
@@ -160,8 +194,8 @@ final class NameList {
         return false;
     }
 
-    private static boolean isTitle(Row row) {
-        return TITLE.matcher(row.name().toLowerCase(Locale.ROOT).replaceAll("[ ._-]", ""))
+    private static boolean isTitle(String cell) {
+        return TITLE.matcher(cell.toLowerCase(Locale.ROOT).replaceAll("[ ._-]", ""))
                 .matches();
     }
 
@@ -201,7 +235,7 @@ final class NameList {
                 && TOTAL.matcher(row.name()).matches()) {
             throw error(row.line(), "this looks like a row of totals; delete it, or put the name in double quotes");
         }
-        if (header != Header.ABSENT && !row.separators().isEmpty() && isTitle(row)) {
+        if (header != Header.ABSENT && !row.separators().isEmpty() && isTitle(row.name())) {
             throw error(
                     row.line(),
                     "\"" + row.name()

@@ -27,6 +27,9 @@ class NameListTest {
                 "\"pump-1\"\n\"pump-2\"\n\"\"",
                 "pump-1,\"a;\"\"b\"\"\n\n# c\"\npump-2,5\" pipe",
                 "sep=|\npump-1|a,b\npump-2",
+                "# name;site\npump-1;North\npump-2;South",
+                "# all pumps, by site\npump-1,North\npump-2,South",
+                "#exported,today\nname,site\npump-1,North\npump-2,South",
                 "User name;Site\npump-1;North\npump-2;South",
                 "\"sep=,\"\ndevice_id,site\npump-1,a;b\npump-2,c"
             })
@@ -51,6 +54,14 @@ class NameListTest {
         assertThatThrownBy(() -> names(text, Header.UNKNOWN)).hasMessageContainingAll("list.csv:1: ", "--no-header");
         assertThat(names(text, Header.PRESENT)).containsExactly("pump-1");
         assertThat(names(text, Header.ABSENT)).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#,Name\n1,pump-a\n2,pump-b", "# of pump;Name\n;\n1;pump-a\n2;pump-b"})
+    void asksAboutAHeaderThatLooksLikeAComment(String text) {
+        assertThatThrownBy(() -> names(text, Header.UNKNOWN)).hasMessageContainingAll("list.csv:1: ", "row numbers");
+        assertThat(names(text, Header.PRESENT)).containsExactly("1", "2");
+        assertThat(names(text, Header.ABSENT)).containsExactly("1", "2");
     }
 
     @ParameterizedTest
