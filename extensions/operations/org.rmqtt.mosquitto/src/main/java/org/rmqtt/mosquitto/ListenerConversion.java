@@ -14,6 +14,7 @@ import org.rmqtt.api.tls.TlsAlgorithms;
 /** Converts one listener. If its access control cannot be carried over, it is written with {@code enable = false}. */
 final class ListenerConversion {
     private static final Pattern EXPIRY = Pattern.compile("(\\d{1,9})([shdwmy])");
+    private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|.*:.*");
     private static final int HOUR = 3600;
     private static final int DAY = 24 * HOUR;
     private static final Map<String, Integer> SECONDS =
@@ -26,33 +27,52 @@ final class ListenerConversion {
     private final Section listener;
     private final Output output;
     private final TomlText toml = new TomlText();
+    private final String bound;
     private final String host;
     private final Optional<String> family;
     private final Optional<Path> socketFile;
     private final long port;
     private final String kind;
 
+    /** Mosquitto 2.0 leaves WebSocket sockets to that library, which ignores the IP version of an address. */
+    private final boolean usesLibwebsockets;
+
     ListenerConversion(MosquittoConfig config, Section listener, Output output) {
         this.config = config;
         this.listener = listener;
         this.output = output;
-        port = listener.number(0, 65_535, "listener", "port").orElse(1883L);
-        String bound = listener.get("listener")
+        port = portOf(listener);
+        bound = listener.get("listener")
                 .map(option -> option.word(1))
                 .or(() -> listener.get("bind_address").map(option -> option.word(0)))
                 .orElse(config.isLocalOnly() ? "127.0.0.1" : "");
         socketFile = port == 0 && !bound.isEmpty() ? Optional.of(socketFile(bound)) : Optional.empty();
-        family = listener.get("socket_domain")
-                .map(option -> option.oneOf("ipv4", "ipv6"))
-                .or(() -> familyOf(bound));
-        String wildcard = family.equals(Optional.of("ipv6")) ? "[::]" : "0.0.0.0";
-        host = bound.isEmpty() ? wildcard : bound.contains(":") ? "[" + bound + "]" : bound;
         boolean isWebSocket = listener.get("protocol")
                 .filter(option -> option.oneOf("mqtt", "websockets").equals("websockets"))
                 .isPresent();
         boolean isTls =
                 listener.get("certfile").isPresent() && listener.get("keyfile").isPresent();
         kind = isWebSocket ? (isTls ? "wss" : "ws") : (isTls ? "tls" : "tcp");
+        // two listeners on one port cannot both be dual-stack
+        usesLibwebsockets = isWebSocket && !config.requires21() && !sharesPort();
+        boolean isUnbound =
+                bound.isEmpty() || (usesLibwebsockets && familyOf(bound).isPresent());
+        family = listener.get("socket_domain")
+                .map(option -> option.oneOf("ipv4", "ipv6"))
+                .or(() -> isUnbound ? Optional.empty() : familyOf(bound));
+        String wildcard = family.equals(Optional.of("ipv6")) ? "[::]" : "0.0.0.0";
+        host = isUnbound ? wildcard : bound.contains(":") ? "[" + bound + "]" : bound;
+    }
+
+    private boolean sharesPort() {
+        return config.activeListeners().stream()
+                        .filter(each -> portOf(each) == port)
+                        .count()
+                > 1;
+    }
+
+    private static long portOf(Section listener) {
+        return listener.number(0, 65_535, "listener", "port").orElse(1883L);
     }
 
     /** In Mosquitto, a wildcard address accepts only its own IP version. */
@@ -122,6 +142,10 @@ final class ListenerConversion {
     private void address() {
         if (port != 0) {
             toml.set("addr", host + ":" + port).setIf("address_family", family);
+            addressDifference()
+                    .ifPresent(difference -> output.notes.add(listener.get("listener", "bind_address", "port")
+                            .map(line -> line.describe(difference))
+                            .orElse(difference)));
             return;
         }
         Option line = listener.get("listener", "port").orElseThrow();
@@ -129,6 +153,35 @@ final class ListenerConversion {
         toml.set("addr", "unix:" + file);
         output.notes.add(line.describe("the broker must be able to create " + file
                 + "; if its clients run as other users, set socket_permissions"));
+    }
+
+    /** How the addresses on which the listener accepts clients differ from Mosquitto's. */
+    private Optional<String> addressDifference() {
+        if (config.isLocalOnly() && listener.get("listener", "bind_address").isEmpty()) {
+            return Optional.of("the listener binds only 127.0.0.1, and Mosquitto also ::1");
+        }
+        if (!bound.isEmpty() && !IP_ADDRESS.matcher(bound).matches()) {
+            return Optional.of("the listener binds only the first address of " + bound
+                    + ", and Mosquitto all of them; if clients need another, such as ::1, give each address its own"
+                    + " listener line and import again");
+        }
+        if (!usesLibwebsockets || family.equals(Optional.of("ipv4"))) {
+            return Optional.empty();
+        }
+        if (host.matches("0\\.0\\.0\\.0|\\[::]")) {
+            return family.isPresent()
+                    ? Optional.of(
+                            "the listener accepts only IPv6; the WebSocket listeners of Mosquitto 2.0 ignore socket_domain ipv6")
+                    : familyOf(bound)
+                            .map(any ->
+                                    "the listener accepts IPv4 and IPv6, as the WebSocket listeners of Mosquitto 2.0 do;"
+                                            + " to restrict it, set address_family");
+        }
+        return bound.contains(":")
+                ? Optional.empty()
+                : Optional.of(
+                        "the listener binds only " + bound + "; without socket_domain ipv4, the WebSocket listeners of"
+                                + " Mosquitto 2.0 may bind all addresses");
     }
 
     private void disable(Option option, String why) {

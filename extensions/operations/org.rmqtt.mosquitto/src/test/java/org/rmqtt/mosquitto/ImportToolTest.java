@@ -57,6 +57,11 @@ class ImportToolTest {
                 "listener 1 0.0.0.0 | addr = \"0.0.0.0:1\";address_family = \"ipv4\"",
                 "listener 1 :: | addr = \"[::]:1\";address_family = \"ipv6\"",
                 "listener 1;socket_domain ipv6 | addr = \"[::]:1\";address_family = \"ipv6\"",
+                "listener 1 0.0.0.0;protocol websockets | addr = \"0.0.0.0:1\";allow_anonymous",
+                "listener 1 ::;protocol websockets | addr = \"0.0.0.0:1\";allow_anonymous",
+                "listener 1 ::;protocol websockets;socket_domain ipv4 | addr = \"0.0.0.0:1\";address_family = \"ipv4\"",
+                "listener 1 0.0.0.0;protocol websockets;listener_allow_anonymous true | address_family = \"ipv4\"",
+                "listener 1 0.0.0.0;protocol websockets;listener 1 ::;protocol websockets | address_family = \"ipv6\"",
                 "listener 0 /run/mqtt.sock | [listener.tcp.imported1];addr = \"unix:/run/mqtt.sock\"",
                 "listener 80 # web;protocol websockets | [listener.ws.imported1];addr = \"0.0.0.0:80\"",
                 "per_listener_settings true;listener 1;allow_anonymous true;listener 2 | 0:2\";allow_anonymous = false",
@@ -79,6 +84,20 @@ class ImportToolTest {
     void optionsAndDefaultsAreConverted(String config, String expected) throws IOException {
         assertThat(run(config)).isZero();
         assertThat(toml()).contains(expected.replace(';', '\n'));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "listener 1 localhost, only the first address of localhost",
+        "bind_address localhost, only the first address of localhost",
+        "persistence false, Mosquitto also ::1",
+        "listener 1 0.0.0.0;protocol websockets, accepts IPv4 and IPv6",
+        "listener 1;protocol websockets;socket_domain ipv6, accepts only IPv6",
+        "listener 1 127.0.0.1;protocol websockets, binds only 127.0.0.1"
+    })
+    void aDifferenceInTheAddressesIsPrinted(String config, String difference) throws IOException {
+        assertThat(run(config)).isZero();
+        assertThat(output.toString(UTF_8)).contains(difference);
     }
 
     @ParameterizedTest
