@@ -10,6 +10,7 @@ import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.connection.AddressFamily;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.transport.connection.WaterMarks;
 import org.slf4j.Logger;

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.rmqtt.api.connection.AddressFamily;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

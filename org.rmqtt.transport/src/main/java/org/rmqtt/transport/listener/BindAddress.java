@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.regex.Pattern;
+import org.rmqtt.api.connection.AddressFamily;
 
 /** Where a listener listens. Immutable. */
 sealed interface BindAddress {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.ValueType;
+import org.rmqtt.api.connection.AddressFamily;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.ConnectionPolicy.CertificateName;
 import org.rmqtt.api.mqtt.QoS;
@@ -108,11 +109,9 @@ final class ListenerSettingsParser {
         }
         int colon = addr.lastIndexOf(':');
         String host = addr.substring(0, colon).replaceAll("[\\[\\]]", "");
-        AddressFamily family = AddressFamily.valueOf(config.address__family().toUpperCase(Locale.ROOT));
+        AddressFamily family = AddressFamily.of(config.address__family());
         try {
-            InetAddress address = Stream.of(InetAddress.getAllByName(host))
-                    .filter(family::includes)
-                    .findFirst()
+            InetAddress address = family.resolve(host)
                     .orElseThrow(() -> settings.bad(
                             "addr",
                             addr,

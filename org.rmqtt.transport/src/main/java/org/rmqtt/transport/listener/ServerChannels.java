@@ -20,6 +20,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.connection.AddressFamily;
 
 /** The server channel that fits the mechanism of the loops. The classes of a mechanism are loaded only if it is used. */
 final class ServerChannels {

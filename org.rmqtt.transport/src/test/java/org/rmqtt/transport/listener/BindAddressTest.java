@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.connection.AddressFamily;
 import org.rmqtt.transport.codec.Bytes;
 import org.rmqtt.transport.fixture.TestLoops;
 

@@ -1,11 +1,6 @@
 package org.rmqtt.config.sync;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.Inet4Address;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -16,15 +11,15 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.rmqtt.api.config.ValueType;
+import org.rmqtt.api.connection.AddressFamily;
+import org.rmqtt.api.connection.SocketFile;
 import org.rmqtt.config.key.Catalog;
 
 /** Refuses a run-time change that is valid as configuration, but after which a listener would not open. */
@@ -83,18 +78,15 @@ final class ListenerChange {
         return !text(values, "enable").equals("false");
     }
 
-    private static void tryBind(String kind, String family, String host, int port) throws IOException {
-        boolean isIpv4 = family.equals("ipv4");
-        InetAddress address = Stream.of(InetAddress.getAllByName(host))
-                .filter(each ->
-                        isIpv4 ? each instanceof Inet4Address : !family.equals("ipv6") || each instanceof Inet6Address)
-                .findFirst()
-                .orElseThrow(() -> new IOException("it does not match address_family = " + family));
-        if (family.equals("ipv6") && address.isAnyLocalAddress()) {
+    private static void tryBind(String kind, String addressFamily, String host, int port) throws IOException {
+        AddressFamily family = addressFamily.isEmpty() ? AddressFamily.ANY : AddressFamily.of(addressFamily);
+        InetAddress address = family.resolve(host)
+                .orElseThrow(() -> new IOException("it does not match address_family = " + addressFamily));
+        if (family == AddressFamily.IPV6 && address.isAnyLocalAddress()) {
             // the JDK has no IPv6-only socket, and a dual-stack one would collide with an IPv4 listener
             address = InetAddress.getAllByName("::1")[0];
         }
-        try (NetworkChannel socket = open(kind, isIpv4)) {
+        try (NetworkChannel socket = open(kind, family == AddressFamily.IPV4)) {
             socket.bind(new InetSocketAddress(address, port));
         }
     }
@@ -106,24 +98,14 @@ final class ListenerChange {
         return isIpv4 ? ServerSocketChannel.open(StandardProtocolFamily.INET) : ServerSocketChannel.open();
     }
 
-    /** The listener replaces a stale socket, but no other file. */
     private static void tryBind(Path file) throws IOException {
-        UnixDomainSocketAddress address = UnixDomainSocketAddress.of(file);
-        try (SocketChannel socket = SocketChannel.open(StandardProtocolFamily.UNIX)) {
-            if (!Files.exists(file, NOFOLLOW_LINKS)) {
-                socket.bind(address);
-                Files.delete(file);
-                return;
-            }
-            if (!Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS)
-                    .isOther()) {
-                throw new IOException("the file exists and is not a socket");
-            }
-            socket.configureBlocking(false);
-            socket.connect(address);
-        } catch (ConnectException stale) {
+        SocketFile.checkAvailable(file);
+        if (Files.exists(file)) {
             return;
         }
-        throw new IOException("Address already in use");
+        try (SocketChannel socket = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.bind(UnixDomainSocketAddress.of(file));
+            Files.delete(file);
+        }
     }
 }

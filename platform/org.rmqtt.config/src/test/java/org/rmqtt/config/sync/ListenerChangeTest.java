@@ -56,4 +56,12 @@ class ListenerChangeTest {
         Files.createFile(file);
         assertThatThrownBy(add).hasMessageContaining("not a socket");
     }
+
+    @Test
+    void aSocketPathHasTheListenersLengthLimit(@TempDir Path directory) {
+        Map<String, Object> keys = Map.of("addr", "unix:" + directory.resolve("s".repeat(107)));
+
+        assertThatThrownBy(() -> ListenerChange.check("tcp.local", Map.of(), keys, Map.of()))
+                .hasMessageContaining("longer than 106 bytes");
+    }
 }

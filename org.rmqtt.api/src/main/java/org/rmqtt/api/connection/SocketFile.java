@@ -1,4 +1,4 @@
-package org.rmqtt.transport.listener;
+package org.rmqtt.api.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** The file of a Unix socket. Netty deletes it when the socket closes. Stateless; blocks. */
-final class SocketFile {
+/** The file of a listener's Unix socket. Netty deletes it when the socket closes. Stateless; blocks. */
+public final class SocketFile {
     /** The limit of the JDK on Linux. */
     private static final int MAX_PATH_BYTES = 106;
 
@@ -24,7 +24,13 @@ final class SocketFile {
     private SocketFile() {}
 
     /** Deletes the stale socket of a process that was killed. Throws if the path is taken by anything else, which Netty might replace. */
-    static void prepare(Path file) throws IOException {
+    public static void prepare(Path file) throws IOException {
+        checkAvailable(file);
+        Files.deleteIfExists(file);
+    }
+
+    /** Throws unless the path is short enough, and is free or a stale socket. It changes nothing. */
+    public static void checkAvailable(Path file) throws IOException {
         if (file.toString().getBytes(UTF_8).length > MAX_PATH_BYTES) {
             throw new IOException("the path is longer than " + MAX_PATH_BYTES + " bytes");
         }
@@ -37,10 +43,10 @@ final class SocketFile {
         if (isListening(file)) {
             throw new IOException("Address already in use");
         }
-        Files.deleteIfExists(file);
     }
 
-    static void setPermissions(Path file, String permissions) throws IOException {
+    /** Sets permissions such as {@code rw-rw----}; an empty string leaves them as they are. */
+    public static void setPermissions(Path file, String permissions) throws IOException {
         if (permissions.isEmpty()) {
             return;
         }
