@@ -3,7 +3,6 @@ package org.rmqtt.transport.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,15 +18,17 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.connection.AddressFamily;
+import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.transport.codec.Bytes;
 import org.rmqtt.transport.fixture.TestLoops;
 
@@ -38,8 +39,10 @@ class BindAddressTest {
     @TempDir
     Path directory;
 
-    private static void assumeIpv6() throws IOException {
-        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null);
+    /** The mechanisms of this platform, each with whether the platform has IPv6. */
+    static Stream<Arguments> platforms() throws IOException {
+        boolean hasIpv6 = NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]) != null;
+        return TestLoops.mechanisms().stream().map(mechanism -> Arguments.of(mechanism, hasIpv6));
     }
 
     private static void connect(String host, int port) throws IOException {
@@ -78,42 +81,41 @@ class BindAddressTest {
     }
 
     @ParameterizedTest
-    @MethodSource(MECHANISMS)
-    void aWildcardAcceptsTheIpVersionsThatItReports(String mechanism) throws Exception {
-        assumeIpv6();
+    @MethodSource("platforms")
+    void aWildcardAcceptsTheIpVersionsThatItReports(String mechanism, boolean hasIpv6) throws Exception {
+        // the dual-stack socket finds a port that is free in both versions
         try (Listening server = new Listening(new TestLoops(mechanism, 1), "addr", "0.0.0.0:0")) {
             int port = server.listener.boundAddress().getPort();
-            assertThat(server.listener.addressDescription()).isEqualTo("0.0.0.0:" + port + " (IPv4 and IPv6)");
             connect("127.0.0.1", port);
-            connect("::1", port);
+            if (hasIpv6) {
+                assertThat(server.listener.addressDescription()).isEqualTo("0.0.0.0:" + port + " (IPv4 and IPv6)");
+                connect("::1", port);
+
+                server.listener.modify(Listening.settings("addr", "[::]:" + port, "address_family", "ipv6"));
+                assertThat(server.listener.addressDescription()).isEqualTo("[::]:" + port + " (IPv6 only)");
+                connect("::1", port);
+                assertThatIOException().isThrownBy(() -> connect("127.0.0.1", port));
+            }
 
             server.listener.modify(Listening.settings("addr", "0.0.0.0:" + port, "address_family", "ipv4"));
             assertThat(server.listener.addressDescription()).isEqualTo("0.0.0.0:" + port + " (IPv4 only)");
             connect("127.0.0.1", port);
             assertThatIOException().isThrownBy(() -> connect("::1", port));
 
-            server.listener.modify(Listening.settings("addr", "[::]:" + port, "address_family", "ipv6"));
-            assertThat(server.listener.addressDescription()).isEqualTo("[::]:" + port + " (IPv6 only)");
-            connect("::1", port);
-            assertThatIOException().isThrownBy(() -> connect("127.0.0.1", port));
+            if (hasIpv6 && mechanism.equals("epoll")) {
+                assertThatIpv6CanHaveItsOwnListener(server, port);
+            }
         }
     }
 
-    @Test
-    void eachIpVersionOfAPortCanHaveItsOwnListener() throws Exception {
-        assumeIpv6();
-        assumeTrue(TestLoops.mechanisms().contains("epoll"));
-        // the dual-stack socket finds a port that is free in both versions
-        try (Listening four = new Listening("addr", "0.0.0.0:0")) {
-            int port = four.listener.boundAddress().getPort();
-            four.listener.modify(Listening.settings("addr", "0.0.0.0:" + port, "address_family", "ipv4"));
-            try (Listening six = new Listening("addr", "[::]:" + port, "address_family", "ipv6")) {
-                connect("127.0.0.1", port);
-                connect("::1", port);
+    private static void assertThatIpv6CanHaveItsOwnListener(Listening four, int port) throws Exception {
+        long before = four.listener.accepted();
+        try (Listening six = new Listening("addr", "[::]:" + port, "address_family", "ipv6")) {
+            connect("127.0.0.1", port);
+            connect("::1", port);
 
-                assertThat(four.listener.accepted()).isOne();
-                assertThat(six.listener.accepted()).isOne();
-            }
+            assertThat(four.listener.accepted()).isEqualTo(before + 1);
+            assertThat(six.listener.accepted()).isOne();
         }
     }
 
