@@ -3,6 +3,7 @@ package org.rmqtt.transport.listener;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
@@ -22,14 +23,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
-import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.AddressFamily;
+import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.connection.RefusedClient;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
-import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.api.connection.SocketFile;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.transport.connection.FlushQueues;
 import org.rmqtt.transport.quic.QuicServer;
 import org.rmqtt.transport.tls.CertificateStore;
@@ -82,6 +83,15 @@ final class Listener implements ListenerInfo {
      */
     record Terms(ListenerSettings settings, CertificateStore certificates) {}
 
+    /** A change failed after it had affected the open socket, as each retry would. The previous settings are restored. */
+    static final class RolledBackException extends IllegalStateException {
+        private static final long serialVersionUID = 1;
+
+        RolledBackException(IllegalStateException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
     /**
      * A listener that does not listen yet.
      *
@@ -119,7 +129,7 @@ final class Listener implements ListenerInfo {
         }
         try {
             terms = new Terms(settings, certificates(settings));
-            server = bind(settings);
+            server = bind(terms);
         } catch (IllegalStateException e) {
             closeUnused(terms.certificates(), null);
             terms = new Terms(settings, null);
@@ -168,29 +178,42 @@ final class Listener implements ListenerInfo {
     }
 
     private void listen(Terms old, Terms fresh) {
-        ListenerSettings before = old.settings();
         ListenerSettings next = fresh.settings();
         Channel bound = server;
-        if (next.enabled() && bound != null && next.socket().equals(before.socket())) {
+        if (next.enabled()
+                && bound != null
+                && next.socket().equals(old.settings().socket())) {
             terms = fresh;
             return;
         }
-        if (!next.enabled()
-                || (bound != null && boundTo.conflictsWith(next.socket().address()))) {
+        if (!next.enabled() || (bound != null && isInTheWayOf(next.socket()))) {
             unbind(bound);
             server = null;
         }
-        terms = fresh;
+        if (!next.enabled()) {
+            terms = fresh;
+            return;
+        }
         try {
-            server = next.enabled() ? bind(next) : null;
+            server = bind(fresh);
         } catch (IllegalStateException e) {
+            boolean isUndisturbed = bound == null || (server != null && terms.equals(old));
             terms = old;
             if (server == null && bound != null) {
-                server = bind(before);
+                server = bind(old);
             }
-            throw e;
+            throw isUndisturbed ? e : new RolledBackException(e);
         }
         unbind(bound);
+    }
+
+    /** A QUIC listener closes all its sockets of a port before it binds that port. */
+    private boolean isInTheWayOf(ListenerSettings.Socket next) {
+        return boundTo.conflictsWith(next.address())
+                || (next.kind() == ListenerKind.QUIC
+                        && boundTo instanceof BindAddress.Ip current
+                        && next.address() instanceof BindAddress.Ip ip
+                        && current.address().getPort() == ip.address().getPort());
     }
 
     private CertificateStore certificates(ListenerSettings settings) {
@@ -248,14 +271,16 @@ final class Listener implements ListenerInfo {
         }
     }
 
-    private Channel bind(ListenerSettings wanted) {
+    /** The terms take effect once the address is bound, before the new socket accepts a connection. */
+    private Channel bind(Terms next) {
+        ListenerSettings wanted = next.settings();
         ListenerSettings.Socket socket = wanted.socket();
         Channel channel = socket.kind() == ListenerKind.QUIC ? udp(socket) : stream(wanted);
         SessionLoop loop = loops.all()
                 .get(Math.floorMod(wanted.name().hashCode(), loops.all().size()));
         try {
             await(loop.unwrap(EventLoop.class).register(channel));
-            boundTo = bind(channel, socket.address());
+            boundTo = bind(channel, next);
         } catch (IOException e) {
             channel.close().awaitUninterruptibly();
             throw new IllegalStateException(
@@ -273,16 +298,31 @@ final class Listener implements ListenerInfo {
     }
 
     /** Returns the address that the socket has got. */
-    private BindAddress bind(Channel channel, BindAddress address) throws IOException {
+    private BindAddress bind(Channel channel, Terms next) throws IOException {
+        BindAddress address = next.settings().socket().address();
         SocketAddress target = ServerChannels.address(loops.mechanism(), address);
         if (address instanceof BindAddress.Unix unix) {
             SocketFile.prepare(unix.file());
-            await(channel.bind(target));
+            await(bind(channel, target, next));
             SocketFile.setPermissions(unix.file(), unix.permissions());
             return unix;
         }
-        await(channel.bind(target));
+        await(bind(channel, target, next));
         return ((BindAddress.Ip) address).boundAs((InetSocketAddress) channel.localAddress());
+    }
+
+    /** The listener of the promise runs on the loop, before the channel reads. */
+    private ChannelFuture bind(Channel channel, SocketAddress target, Terms next) {
+        ChannelPromise applied = channel.newPromise();
+        channel.bind(target, channel.newPromise().addListener(bound -> {
+            if (bound.isSuccess()) {
+                terms = next;
+                applied.setSuccess();
+            } else {
+                applied.setFailure(bound.cause());
+            }
+        }));
+        return applied;
     }
 
     private static void await(ChannelFuture operation) throws IOException {

@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.connection.RefusedClient;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.transport.tls.CertificateStore;
 import org.slf4j.Logger;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One listener for each factory configuration, once the broker has booted. A configuration that cannot be used is an
- * ERROR line and a {@link #trouble} when it is the first one; later ones leave the last good one in force.
+ * ERROR line and a {@link #trouble} when it is the first one; a later one leaves the last good one in force, and raises an alarm.
  *
  * <p>Opening resolves a host name, reads files and may download a CRL, so a worker thread does it. The services are
  * registered when the first attempt has ended.
@@ -65,6 +67,9 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     private volatile Listener listener;
 
     private volatile String refusal = "";
+
+    /** Why an open listener still has its previous settings; empty if it has the wanted ones. */
+    private volatile String staleReason = "";
 
     // guarded by this
     private Map<String, Object> wanted;
@@ -179,38 +184,42 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
         return next;
     }
 
-    /** Returns false if the listener is closed although it should be open. A retry that fails is not logged. */
+    /** Returns false if it must be retried. A retry that fails is not logged. */
     private boolean attempt(Work work) {
-        String failure = apply(work.properties());
-        if (failure != null && isOpen()) {
-            LOG.error("Listener reconfiguration failed: {}; the previous settings stay active", failure);
-        } else if (failure != null && work.isModified()) {
-            LOG.error("Listener {} failed to start: {}", name(), failure);
+        try {
+            apply(work.properties());
+            refusal = "";
+            staleReason = "";
+            return true;
+        } catch (RuntimeException | LinkageError e) {
+            boolean isExpected = e instanceof IllegalArgumentException || e instanceof IllegalStateException;
+            String failure = isExpected ? String.valueOf(e.getMessage()) : e.toString();
+            boolean isFinal = e instanceof Listener.RolledBackException;
+            refusal = isSwitchedOff(work.properties()) ? "" : failure;
+            staleReason = isOpen()
+                    ? "Listener reconfiguration failed: " + failure + "; the previous settings stay active"
+                            + (isFinal ? " until the next change" : " until a retry succeeds")
+                    : "";
+            if (isOpen() && (work.isModified() || isFinal)) {
+                LOG.error("{}", staleReason);
+            } else if (work.isModified()) {
+                LOG.error("Listener {} failed to start: {}", name(), failure);
+            }
+            return isFinal;
         }
-        return failure == null || isOpen();
     }
 
     private boolean isOpen() {
         return !address().isEmpty();
     }
 
-    /** Returns why the configuration is not in force, or null. */
-    private String apply(Map<String, Object> properties) {
-        try {
-            ListenerSettings settings = ListenerSettingsParser.parse(pid, properties);
-            if (listener == null) {
-                listener = new Listener(settings, loops, gate, CERTIFICATE_INTERVAL, dataDirectory);
-                listener.open();
-            } else {
-                listener.modify(settings);
-            }
-            refusal = "";
-            return null;
-        } catch (RuntimeException | LinkageError e) {
-            boolean isExpected = e instanceof IllegalArgumentException || e instanceof IllegalStateException;
-            String failure = isExpected ? String.valueOf(e.getMessage()) : e.toString();
-            refusal = isSwitchedOff(properties) ? "" : failure;
-            return failure;
+    private void apply(Map<String, Object> properties) {
+        ListenerSettings settings = ListenerSettingsParser.parse(pid, properties);
+        if (listener == null) {
+            listener = new Listener(settings, loops, gate, CERTIFICATE_INTERVAL, dataDirectory);
+            listener.open();
+        } else {
+            listener.modify(settings);
         }
     }
 
@@ -323,7 +332,13 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
     @Override
     public List<AlarmSource.Condition> conditions() {
         CertificateStore certificates = listener == null ? null : listener.certificates();
-        return certificates == null ? List.of() : certificates.alarms(Instant.now());
+        List<AlarmSource.Condition> conditions =
+                new ArrayList<>(certificates == null ? List.of() : certificates.alarms(Instant.now()));
+        String reason = staleReason;
+        if (!reason.isEmpty()) {
+            conditions.add(new AlarmSource.Condition(AlarmKind.CONFIGURATION, "listener " + name(), reason));
+        }
+        return conditions;
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.test.support.Ports;
 import org.rmqtt.transport.fixture.EchoGate;
 import org.rmqtt.transport.fixture.TestLoops;
 
@@ -117,5 +121,40 @@ class ListenerComponentTest {
         until(
                 "the listener is open",
                 () -> component.boundAddress() != null && component.trouble().isEmpty());
+    }
+
+    @Test
+    void anEditThatCannotBindRaisesAnAlarmUntilARetrySucceeds(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("d/s");
+        open();
+        String previous = component.address();
+
+        component.modified(properties("addr", "unix:" + file));
+
+        until("the alarm is raised", () -> !component.conditions().isEmpty());
+        assertThat(component.conditions()).singleElement().satisfies(alarm -> {
+            assertThat(alarm.kind()).isEqualTo("configuration");
+            assertThat(alarm.text()).contains("failed to bind unix:" + file, "until a retry succeeds");
+        });
+        assertThat(component.address()).isEqualTo(previous);
+        assertThat(component.trouble()).isEmpty();
+
+        Files.createDirectory(file.getParent());
+
+        until("the alarm is cleared", () -> component.conditions().isEmpty());
+        assertThat(component.address()).isEqualTo("unix:" + file);
+    }
+
+    @Test
+    void anEditIsNotRetriedIfThatWouldCloseTheSocket() {
+        int port = Ports.free();
+        open("addr", "0.0.0.0:" + port);
+
+        // no interface has this address, which is reserved for documentation
+        component.modified(properties("addr", "192.0.2.1:" + port));
+
+        until("the alarm is raised", () -> !component.conditions().isEmpty());
+        assertThat(component.conditions().get(0).text()).endsWith("until the next change");
+        assertThat(component.address()).isEqualTo("0.0.0.0:" + port);
     }
 }
