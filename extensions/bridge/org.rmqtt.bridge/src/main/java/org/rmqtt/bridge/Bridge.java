@@ -291,7 +291,7 @@ final class Bridge implements BridgeControl {
         LOG.debug("Bridge {} failed: {}", site.name(), cause.getClass().getName());
         if (!isEnding) {
             site.meters().add(Meters.Count.FAILURES, 1);
-            become(State.DOWN, Words.of(cause));
+            become(State.DOWN, isOpen ? link.describe(cause) : Words.of(cause));
         }
         boolean hasSuspect = isOpen && !isEnding && outlet.linkFailed(link, cause);
         disconnect(false);
@@ -495,7 +495,7 @@ final class Bridge implements BridgeControl {
             }
             result.complete(null);
         } catch (Exception | LinkageError e) {
-            result.completeExceptionally(e);
+            result.completeExceptionally(tried == null ? e : new IOException(tried.describe(e)));
         }
         if (tried != null) {
             close(tried, beside);

@@ -365,7 +365,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             link.open();
             link.test();
         } catch (Exception | LinkageError e) {
-            throw new IOException(Words.of(e), e);
+            throw new IOException(link == null ? Words.of(e) : link.describe(e), e);
         } finally {
             if (link != null) {
                 Bridge.close(link, site);

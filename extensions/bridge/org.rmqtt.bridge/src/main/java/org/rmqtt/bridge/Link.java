@@ -34,6 +34,11 @@ public interface Link {
         return "";
     }
 
+    /** A failure for the log and the alarm, without credentials. It is called before {@link #close}. */
+    default String describe(Throwable failure) {
+        return Words.of(failure);
+    }
+
     /** What an operator should correct although the link works; it raises an alarm. Empty if nothing. */
     default String warning() {
         return "";

@@ -129,6 +129,11 @@ final class Dialer implements Link {
     }
 
     @Override
+    public String describe(Throwable failure) {
+        return servers.describe(failure);
+    }
+
+    @Override
     public String warning() {
         return Words.all(session.warning(), loops.warning());
     }

@@ -260,7 +260,13 @@ final class MqttLink implements Link {
             }
             outdated = null;
         }
-        return receiving.trouble();
+        String trouble = receiving.trouble();
+        return trouble.isEmpty() ? "" : servers.attribute(trouble);
+    }
+
+    @Override
+    public String describe(Throwable failure) {
+        return servers.describe(failure);
     }
 
     @Override

@@ -7,9 +7,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.http.HostConnector;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.MqttServers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,11 +35,17 @@ public final class ServerList {
     /** Null between attempts. */
     private @Nullable InetSocketAddress address;
 
+    /** What {@link #connect} has thrown last because no server accepted a connection. */
+    private @Nullable IOException connectFailure;
+
     private boolean isLastAddress;
     private boolean hasSucceeded;
 
     /** The server that has last accepted a connection, or else the first. */
     private int acceptedIndex;
+
+    /** The last error of each server that has failed since an attempt succeeded, by its index. */
+    private final Map<Integer, String> errors = new TreeMap<>();
 
     /** The servers in the settings of a bridge. */
     public ServerList(Site site) {
@@ -65,10 +74,27 @@ public final class ServerList {
                 return beginAttempt(timeout);
             } catch (IOException e) {
                 failures.add(e);
+                errors.put(index, attribute(Words.of(e)));
                 next();
             }
         }
-        throw failures.get(0);
+        connectFailure = failures.get(0);
+        throw connectFailure;
+    }
+
+    /** The failure of an attempt that has not ended yet. With several servers, it has the name and the last error of each that has failed. */
+    public String describe(Throwable failure) {
+        if (address != null) {
+            errors.put(index, attribute(Words.of(failure)));
+        } else if (!failure.equals(connectFailure)) {
+            return Words.of(failure);
+        }
+        return String.join("; ", errors.values());
+    }
+
+    /** Prefixes an error with the current server, if there are several. */
+    String attribute(String error) {
+        return servers.size() == 1 ? error : name(index) + ": " + error;
     }
 
     private SocketChannel beginAttempt(Duration timeout) throws IOException, InterruptedException {
@@ -93,15 +119,16 @@ public final class ServerList {
     /** The server has accepted all connections of the attempt, so the next attempt begins with it. */
     public void succeeded() {
         hasSucceeded = true;
+        errors.clear();
         failed.clear();
         if (acceptedIndex != index) {
-            LOG.warn("Bridge {} failed over from {} to {}", site.name(), describe(acceptedIndex), describe(index));
+            LOG.warn("Bridge {} failed over from {} to {}", site.name(), name(acceptedIndex), name(index));
             acceptedIndex = index;
         }
     }
 
     /** Without the path, whose query may be a credential. */
-    private String describe(int server) {
+    private String name(int server) {
         Transport transport = Transport.of(servers.get(server));
         return transport.server().bracketedHost() + ":" + transport.port();
     }

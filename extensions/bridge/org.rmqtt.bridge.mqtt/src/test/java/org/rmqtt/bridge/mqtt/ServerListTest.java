@@ -1,6 +1,7 @@
 package org.rmqtt.bridge.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,8 +39,7 @@ class ServerListTest {
     void itStaysWithAServerUntilAnAttemptFails() throws Exception {
         try (ServerSocket one = listen();
                 ServerSocket other = listen();
-                SocketChannel refusing =
-                        SocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+                SocketChannel refusing = refusing()) {
             String list = "server=127.0.0.1:%d, 127.0.0.1:%d, 127.0.0.1:%d"
                     .formatted(refusing.socket().getLocalPort(), one.getLocalPort(), other.getLocalPort());
             ServerList servers = new ServerList(new SimulatedUplink(1000, 10, list).driver.site);
@@ -54,6 +54,47 @@ class ServerListTest {
             servers.endAttempt();
             assertThat(connect(servers)).isEqualTo(one.getLocalPort());
         }
+    }
+
+    @Test
+    void aFailureNamesEachServerWithItsError() throws Exception {
+        try (ServerSocket listening = listen();
+                SocketChannel refusing = refusing()) {
+            String first = "127.0.0.1:" + refusing.socket().getLocalPort();
+            String second = "127.0.0.1:" + listening.getLocalPort();
+            ServerList servers = servers(first + ", ws://" + second + "/mqtt?token=secret");
+
+            connect(servers);
+            assertThat(servers.describe(new IOException("not authorized")))
+                    .isEqualTo(first + ": connection refused; " + second + ": not authorized");
+            servers.succeeded();
+            assertThat(servers.describe(new IOException("lost"))).isEqualTo(second + ": lost");
+            servers.endAttempt();
+            assertThat(servers.describe(new IOException("no quorum"))).isEqualTo("no quorum");
+        }
+    }
+
+    @Test
+    void serversThatRefuseAreNamedOnlyInAList() throws Exception {
+        try (SocketChannel one = refusing();
+                SocketChannel other = refusing()) {
+            String first = "127.0.0.1:" + one.socket().getLocalPort();
+            String second = "127.0.0.1:" + other.socket().getLocalPort();
+            ServerList both = servers(first + ", " + second);
+            ServerList single = servers(first);
+
+            assertThat(both.describe(catchThrowable(() -> connect(both))))
+                    .isEqualTo(first + ": connection refused; " + second + ": connection refused");
+            assertThat(single.describe(catchThrowable(() -> connect(single)))).isEqualTo("connection refused");
+        }
+    }
+
+    private static ServerList servers(String list) {
+        return new ServerList(new SimulatedUplink(1000, 10, "server=" + list).driver.site);
+    }
+
+    private static SocketChannel refusing() throws IOException {
+        return SocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     private static ServerSocket listen() throws IOException {
