@@ -46,7 +46,7 @@ record LinkRequest(CommandLineOptions node, ParseResult arguments) implements To
                 add,
                 "--server",
                 "ADDRESS",
-                "The host, host:port or URL that the site dials. Default: the TLS listener, by its certificate's name.");
+                "The host, host:port or URL that the site dials, or several with commas between them. Default: the TLS listener, by its certificate's name.");
         option(add, "--ca", "FILE", "The CA that the site trusts. Default: the issuer of the listener's certificate.");
         option(add, "--output", "FILE", "The site's file, or - for standard output. Default: NAME-link.toml.");
         flag(add, "--replace", "Gives an existing grant a new secret. Topics that are not given stay.");

@@ -2,6 +2,7 @@ package org.rmqtt.support.link;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -9,12 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 
 /**
  * How a site reaches this broker.
  *
- * @param server the URL that it dials
+ * @param server the URL that it dials, or a list of them
  */
 record HubEndpoint(String server, HubCertificate.Trust trust) {
     /** In the order of preference. */
@@ -22,7 +25,10 @@ record HubEndpoint(String server, HubCertificate.Trust trust) {
 
     private static final Map<String, String> KIND_OF_SCHEME = Map.of("ssl", "tls", "mqtts", "tls", "mqtt", "tcp");
     private static final Pattern ADDRESS = Pattern.compile(
-            "(?:(?<scheme>[a-zA-Z]+)://)?(?<host>\\[[^]]+]|[^\\s:/@\\[\\]]+)(?::(?<port>\\d{1,5}))?(?<path>/\\S*)?");
+            "(?:(?<scheme>[a-zA-Z]+)://)?(?<host>\\[[^]]+]|[^\\s,:/@\\[\\]]+)(?::(?<port>\\d{1,5}))?(?<path>/\\S*)?");
+
+    /** As in the key {@code server}, a comma in a path separates only if a scheme follows it. */
+    private static final Pattern BEFORE_SCHEME = Pattern.compile(",\\s*(?=[a-zA-Z]+://)");
 
     private record Listener(String name, Map<String, Object> keys) {
         String text(String key) {
@@ -47,17 +53,52 @@ record HubEndpoint(String server, HubCertificate.Trust trust) {
     }
 
     /**
-     * Completes an address from the listeners and their certificate.
+     * Completes each address from the listeners and their certificate.
      *
-     * @param given a host, {@code host:port} or URL, or nothing
+     * @param given a host, {@code host:port} or URL, several with commas between them, or nothing
      * @param ca the certificates to trust, or nothing
      * @param warnings gets what may keep the site from connecting
      */
     static HubEndpoint of(LinkStore store, String given, String ca, List<String> warnings) {
+        List<String> found = new ArrayList<>();
+        List<HubEndpoint> endpoints = split(given).stream()
+                .map(each -> complete(store, each, ca, found))
+                .toList();
+        found.stream().distinct().forEach(warnings::add);
+        List<HubCertificate.Trust> trusts = endpoints.stream()
+                .filter(each -> each.server.matches("(tls|wss)://.*"))
+                .map(HubEndpoint::trust)
+                .toList();
+        return new HubEndpoint(
+                endpoints.stream().map(HubEndpoint::server).collect(Collectors.joining(", ")),
+                trusts.isEmpty()
+                        ? endpoints.get(0).trust
+                        : new HubCertificate.Trust(
+                                trusts.stream()
+                                        .map(HubCertificate.Trust::pem)
+                                        .distinct()
+                                        .collect(Collectors.joining()),
+                                trusts.stream().anyMatch(HubCertificate.Trust::publicRoots)));
+    }
+
+    private static List<String> split(String given) {
+        List<String> addresses = BEFORE_SCHEME
+                .splitAsStream(given)
+                .flatMap(part -> ADDRESS.matcher(part).matches() ? Stream.of(part) : Stream.of(part.split(",", -1)))
+                .map(String::strip)
+                .toList();
+        if (!given.isEmpty() && addresses.contains("")) {
+            throw new IllegalArgumentException("invalid server address: the list has an empty entry");
+        }
+        return addresses;
+    }
+
+    private static HubEndpoint complete(LinkStore store, String given, String ca, List<String> warnings) {
         Matcher address = ADDRESS.matcher(given.isEmpty() ? "any" : given);
         if (!address.matches()) {
             throw new IllegalArgumentException(
-                    "invalid server address: expected a host, host:port, or a URL such as tls://hub.example.com:8883");
+                    "invalid server address: expected a host, host:port, or a URL such as tls://hub.example.com:8883,"
+                            + " or several with commas between them");
         }
         String scheme = Optional.ofNullable(address.group("scheme")).orElse("").toLowerCase(Locale.ROOT);
         String port = address.group("port");

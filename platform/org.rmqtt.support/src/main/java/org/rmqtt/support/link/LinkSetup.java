@@ -12,7 +12,7 @@ public interface LinkSetup {
      * @param out the filters that this side sends
      * @param prefix what the site's topics begin with here; may be empty
      * @param tenant the tenant in which the link may connect; empty for none
-     * @param server the address that the site dials, as a host, {@code host:port} or URL; empty for that of a listener
+     * @param server the address that the site dials, as a host, {@code host:port} or URL, or a list with commas; empty for that of a listener
      * @param ca the PEM certificates that the site is to trust; empty for the issuer of the listener's certificate
      * @param replaces whether an existing grant gets a new secret. It keeps the topics, the prefix and the tenant that the request leaves empty
      */

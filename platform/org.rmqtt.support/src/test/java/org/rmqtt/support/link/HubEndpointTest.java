@@ -55,6 +55,9 @@ class HubEndpointTest implements LinkStore {
         "server:8443, wss://server:8443/ws, ''",
         "mqtts://server, tls://server:8883, ''",
         "wss://server:443/mqtt, wss://server:443/mqtt, ''",
+        "'server,server:8443', 'tls://server:8883, wss://server:8443/ws', ''",
+        "'wss://server/a?b=1,2, tls://server', 'wss://server:8443/a?b=1,2, tls://server:8883', ''",
+        "'server, other', 'tls://server:8883, tls://other:8883', other is not among the names",
         "server:8884, tls://server:8884, requires a client certificate",
         "[fd00::1], tls://[fd00::1]:8883, is not among the names of the certificate (server)",
         "server:1883, tcp://server:1883, has no TLS"
@@ -65,14 +68,17 @@ class HubEndpointTest implements LinkStore {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a b", "tls://user:password@server", "fd00::1", "server\nout = ['#']"})
+    @ValueSource(
+            strings = {"a b", "server,", ",tls://server", "tls://user:password@server", "fd00::1", "server\nout = ['#']"
+            })
     void refusesWhatIsNoAddress(String given) {
         assertThatIllegalArgumentException().isThrownBy(() -> HubEndpoint.of(this, given, "", warnings));
     }
 
-    @Test
-    void theSiteTrustsOnlyAPrivateCa() throws IOException {
-        assertThat(HubEndpoint.of(this, "", "", warnings).trust())
+    @ParameterizedTest
+    @ValueSource(strings = {"", "server:1883, server:8883, server:8443"})
+    void theSiteTrustsOnlyAPrivateCa(String given) throws IOException {
+        assertThat(HubEndpoint.of(this, given, "", warnings).trust())
                 .isEqualTo(new HubCertificate.Trust(sample("authority.crt"), false));
     }
 
