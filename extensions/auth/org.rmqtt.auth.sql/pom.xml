@@ -34,6 +34,11 @@
   <build>
     <plugins>
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <!-- gives the tests a host name with several addresses -->
+        <configuration><systemPropertyVariables><jdk.net.hosts.file>${project.basedir}/src/test/resources/hosts</jdk.net.hosts.file></systemPropertyVariables></configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

@@ -76,6 +76,10 @@ class ServersTest {
     }
 
     private AuthDecision login() throws LDAPException {
+        return login(servers);
+    }
+
+    private AuthDecision login(Servers directory) throws LDAPException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883);
         ClientInfo ada = new ClientInfo(
                 "a",
@@ -83,7 +87,7 @@ class ServersTest {
                 MqttVersion.V5,
                 false,
                 new ConnectionInfo("tcp", address, address, null, ConnectionPolicy.DEFAULT));
-        return servers.use(connection -> new Directory(config).login(connection, ada, "right".getBytes(UTF_8)));
+        return directory.use(connection -> new Directory(config).login(connection, ada, "right".getBytes(UTF_8)));
     }
 
     @Test
@@ -95,6 +99,20 @@ class ServersTest {
         second.server.shutDown(true);
         assertThatThrownBy(this::login).isInstanceOf(LDAPException.class);
         assertThatThrownBy(servers::probe).isInstanceOf(LDAPException.class);
+    }
+
+    @Test
+    void aLoginReachesTheSecondAddressOfAName() throws LDAPException {
+        Map<String, Object> keys = Map.of(
+                "url",
+                List.of("ldap://two.test:" + first.server.getListenPort()),
+                "base_dn",
+                "dc=plant",
+                "timeout",
+                "1m");
+        try (Servers named = new Servers(new Settings(LdapAuth.PID).as(LdapConfig.class, keys), null)) {
+            assertThat(login(named)).isInstanceOf(AuthDecision.Allow.class);
+        }
     }
 
     @Test
