@@ -135,6 +135,12 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
         clock.join(CompletableFuture.anyOf(meetPeers(), closed));
     }
 
+    /** Why the peers prevent the finalization of an update; empty if they do not. */
+    public String finalizationObstacle() {
+        Mesh current = mesh;
+        return current == null ? "" : current.finalizationObstacle();
+    }
+
     /** Adopts the time of the peers that answer. From then on, starting nodes adopt this node's time. */
     private CompletableFuture<?> meetPeers() {
         Mesh begun = mesh;

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -49,6 +50,10 @@ final class Mesh implements PeerListener, BroadcastGroups {
     private final LongFunction<PeerNode.Known> known;
     private final Map<Long, PeerNode> peers = new ConcurrentSkipListMap<>();
     private final Set<PeerNode> flushing = new HashSet<>();
+
+    /** The peers that have told their time since they came up, which earlier releases do not. */
+    private final Set<Long> sharingClock = ConcurrentHashMap.newKeySet();
+
     private final Future<?> ticks;
     private final Future<?> clockTicks;
     private volatile Broadcast.Terms terms;
@@ -98,9 +103,27 @@ final class Mesh implements PeerListener, BroadcastGroups {
 
     /** Completes when the reachable nodes have told their time, or after a second. */
     CompletableFuture<?> measureClocks() {
-        return CompletableFuture.allOf(peers().filter(PeerNode::isUp)
-                .map(peer -> host.cluster().measureClock(network, peer.id))
-                .toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(peers().map(this::measureClock).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<?> measureClock(PeerNode peer) {
+        if (!peer.isUp()) {
+            sharingClock.remove(peer.id);
+            return CompletableFuture.completedFuture(false);
+        }
+        return host.cluster().measureClock(network, peer.id).thenAccept(hasAnswered -> {
+            if (hasAnswered) {
+                sharingClock.add(peer.id);
+            }
+        });
+    }
+
+    /** Why an update cannot be finalized now; empty if it can. Any thread. */
+    String finalizationObstacle() {
+        return peers().filter(peer -> !peer.isUp() || !sharingClock.contains(peer.id))
+                .findFirst()
+                .map(peer -> "node " + peer.id + (peer.isUp() ? " runs an earlier release" : " is down"))
+                .orElse("");
     }
 
     /** Takes other terms, and the peers that the network has now. */

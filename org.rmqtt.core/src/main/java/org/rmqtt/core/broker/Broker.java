@@ -190,6 +190,7 @@ public final class Broker implements AutoCloseable {
         keptClients = new PersistentClients(env, node.standalone());
         node.standalone().persistWith(keptClients);
         env.findSessionsWith(keptClients::hasClients);
+        cluster.finalizer().waitForPeersWith(broadcast::finalizationObstacle);
         env.keepOffsetIf(cluster.finalizer()::allowsClockOffset);
         cluster.startAlone();
         gate = new LoopContexts(

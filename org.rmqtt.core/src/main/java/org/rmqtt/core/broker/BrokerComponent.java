@@ -204,7 +204,12 @@ public final class BrokerComponent {
         String dataDir = context.getProperty("rmqtt.data.dir");
         ClusterClock clock = new ClusterClock(SystemEnvironment.INSTANCE, BrokerTime.clock());
         clockFile = Optional.ofNullable(dataDir).map(directory -> new ClockFile(Path.of(directory), clock));
-        clockFile.flatMap(ClockFile::read).ifPresent(clock::restore);
+        levelWriter = clock.newExecutor("rmqtt-level", 1);
+        Optional<LevelFile> level = Optional.ofNullable(dataDir)
+                .map(directory -> new LevelFile(Path.of(directory), levelWriter, clock.systemMillis()));
+        if (level.filter(LevelFile::hasClockOffset).isPresent()) {
+            clockFile.flatMap(ClockFile::read).ifPresent(clock::restore);
+        }
         broker = new Broker(clock, config.id(), loops, indexes.latest());
         clockFile.ifPresent(file -> broker.persistClockTo(file::persist));
         rebuilder = new IndexRebuilder(broker);
@@ -219,12 +224,8 @@ public final class BrokerComponent {
         });
         broker.hooks().monitor().findBundlesWith(BrokerComponent::bundleOf);
         configure(config);
-        levelWriter = broker.env().newExecutor("rmqtt-level", 1);
+        level.ifPresent(broker.cluster().finalizer()::start);
         if (dataDir != null) {
-            broker.cluster()
-                    .finalizer()
-                    .start(new LevelFile(
-                            Path.of(dataDir), levelWriter, broker.env().currentTimeMillis()));
             ConnectionNumberFile numbers = new ConnectionNumberFile(Path.of(dataDir), levelWriter);
             broker.connectionNumbers().restore(numbers.read(), numbers::write);
         }

@@ -299,8 +299,8 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
         witnesses.answerOn(network);
     }
 
-    /** Synchronizes the broker's time with a node of a broadcast cluster. Call it once a second. */
-    public CompletableFuture<?> measureClock(PeerNetwork network, long node) {
+    /** Synchronizes the broker's time with a node of a broadcast cluster. Call it once a second. Earlier releases give false. */
+    public CompletableFuture<Boolean> measureClock(PeerNetwork network, long node) {
         return witnesses.measure(network, node);
     }
 

@@ -69,6 +69,7 @@ public final class Finalizer implements AlarmSource {
 
     private volatile LevelStore store = LevelStore.NONE;
     private volatile Duration delay = Duration.ZERO;
+    private volatile Supplier<String> peerObstacle = () -> "";
 
     private record Report(long leftMillis, long nanos) {}
 
@@ -93,6 +94,11 @@ public final class Finalizer implements AlarmSource {
         if (!countdown.equals(Countdown.NOT_STARTED) && countdown.delayMillis() != delay.toMillis()) {
             continueFrom(countdown);
         }
+    }
+
+    /** Sets what tells why the peers of a broadcast cluster prevent the finalization; it is empty if they do not. */
+    public void waitForPeersWith(Supplier<String> obstacle) {
+        peerObstacle = obstacle;
     }
 
     /** Called once, after {@link #setDelay} and before the node joins a cluster. */
@@ -224,7 +230,8 @@ public final class Finalizer implements AlarmSource {
         if (level >= BrokerState.LEVEL) {
             return view(level, -1, "");
         } else if (isStandalone()) {
-            return view(level, countdown.leftMillis(), "");
+            String obstacle = peerObstacle.get();
+            return view(level, obstacle.isEmpty() ? countdown.leftMillis() : -1, obstacle);
         }
         List<LogStatus.Member> members = log.get().map(LogStatus::members).orElse(List.of());
         if (!isMember || members.isEmpty()) {

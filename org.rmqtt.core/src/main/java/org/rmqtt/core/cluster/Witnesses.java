@@ -90,9 +90,10 @@ final class Witnesses {
         }
     }
 
-    /** Completes when a node's clock has been measured, or after a timeout. */
-    CompletableFuture<?> measure(PeerNetwork current, long node) {
-        return ask(current, node, clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS));
+    /** Measures a node's clock. The result is false if the node has not answered in time. */
+    CompletableFuture<Boolean> measure(PeerNetwork current, long node) {
+        return ask(current, node, clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS))
+                .thenApply(witness -> witness.getWallMillis() != 0);
     }
 
     /** Asks all other nodes. Completes when each has answered or failed, or after a timeout; later answers are ignored.

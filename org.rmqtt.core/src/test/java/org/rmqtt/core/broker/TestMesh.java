@@ -27,6 +27,7 @@ final class TestMesh implements AutoCloseable {
     private final Map<Long, Port> ports = new ConcurrentHashMap<>();
     private final Set<Long> cut = ConcurrentHashMap.newKeySet();
     private boolean refusesAbsent;
+    private volatile String ignoredSubject = "";
 
     TestMesh(int count) {
         brokers = new TestBrokers(count);
@@ -48,6 +49,11 @@ final class TestMesh implements AutoCloseable {
     void refuseAbsent() {
         refusesAbsent = true;
         nodes.forEach(this::join);
+    }
+
+    /** Questions of this subject fail, as they do with a release that lacks it. */
+    void ignoreSubject(String subject) {
+        ignoredSubject = subject;
     }
 
     void leave(long node) {
@@ -150,6 +156,7 @@ final class TestMesh implements AutoCloseable {
         @Override
         public CompletionStage<byte[]> ask(long node, String subject, byte[] question) {
             CompletableFuture<byte[]> answer = reach(node)
+                    .filter(other -> !subject.equals(ignoredSubject))
                     .map(other -> other.answerers.get(subject))
                     .map(other -> other.apply(new Question(id, question)).toCompletableFuture())
                     .orElseGet(() -> CompletableFuture.failedFuture(new IOException("no way")));

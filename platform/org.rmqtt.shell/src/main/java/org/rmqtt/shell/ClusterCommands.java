@@ -58,7 +58,7 @@ public final class ClusterCommands {
         TextTable table = new TextTable("what", "value", "node");
         table.row("level", view.level(), null);
         if (view.isFinalized()) {
-            table.row("update", "finalized; it can be rolled back only within level " + view.level(), null);
+            table.row("update", "finalized; an earlier level needs a backup from before that", null);
         } else {
             table.row("update", "not finalized; it can be rolled back", null);
             Instant due = Instant.now().plusMillis(view.finalizesInMillis()).truncatedTo(ChronoUnit.SECONDS);

@@ -53,7 +53,7 @@ class FinalizeIT {
                     .isTrue();
             assertThat(newKeys(api)).containsExactly(NEW_KEY);
             assertThat(broker.command("", "cluster", "status", "--data-dir", data.toString()))
-                    .contains("within level 8", NEW_KEY)
+                    .contains("finalized; an earlier level needs a backup", NEW_KEY)
                     .doesNotContain("node.zone");
         }
     }

@@ -106,10 +106,11 @@ public final class ConfigCheck {
 
     private void checkRollback(Path mainFile, Path dataDir) {
         if (NewKeys.isFinalized(dataDir)) {
-            problems.add(new Problem(
-                    Problem.Severity.WARNING,
-                    dataDir + " is at level 8, whose timestamps earlier releases misread;"
-                            + " to roll back, restore a backup from before the finalization"));
+            problems.add(
+                    new Problem(
+                            Problem.Severity.WARNING,
+                            dataDir + " is at level 8, whose timestamps earlier releases misread;"
+                                    + " to roll back, first restore an archive that rmqttd backup wrote before the finalization"));
         }
         for (NewKeys.Found found : NewKeys.in(loaded, catalog, dataDir)) {
             NodeConfig.Value value = found.setting().value();

@@ -1,11 +1,15 @@
 package org.rmqtt.config.sync;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.function.Function;
 import org.rmqtt.api.config.ConfigFile;
@@ -18,6 +22,8 @@ import org.rmqtt.support.toml.StateFile;
 
 /** Finds the access that a rollback to an earlier release would give back. Calls block. */
 public final class RollbackRisks {
+    private static final Duration TOLERATED_OFFSET = Duration.ofMinutes(1);
+
     private RollbackRisks() {}
 
     /** The file of the revocations that await a quorum, by their keys. Earlier releases ignore it. */
@@ -44,7 +50,28 @@ public final class RollbackRisks {
         } catch (IOException e) {
             risks.add("cannot tell whether revocations await a quorum: " + e.getMessage());
         }
+        if (!NewKeys.isFinalized(dataDir)) {
+            risks.addAll(ofClock(dataDir.resolve("clock")));
+        }
         return risks;
+    }
+
+    /** Before the finalization, only a node whose clock differs from its cluster's has an offset. */
+    private static List<String> ofClock(Path file) {
+        Properties checkpoint = new Properties();
+        try (InputStream in = Files.newInputStream(file)) {
+            checkpoint.load(in);
+            Duration offset = Duration.ofMillis(Long.parseLong(checkpoint.getProperty("offset", "")))
+                    .abs();
+            return offset.compareTo(TOLERATED_OFFSET) <= 0
+                    ? List.of()
+                    : List.of(
+                            "the system clock differs from the cluster's time by " + offset.toSeconds()
+                                    + " s, and earlier releases expire bans and tokens by it; correct the clock before a rollback");
+        } catch (IOException | IllegalArgumentException e) {
+            // the node has no offset without this file
+            return List.of();
+        }
     }
 
     private static List<String> ofPlugin(

@@ -143,6 +143,15 @@ class NewKeysIT {
     }
 
     @Test
+    void aClockOffsetIsARisk() throws IOException {
+        Files.writeString(data.resolve("clock"), "system=+1\noffset=-0000000000000059000\n");
+        assertThat(risks("")).isEmpty();
+
+        Files.writeString(data.resolve("clock"), "system=+1\noffset=-0000000000003600000\n");
+        assertThat(risks("")).singleElement().asString().contains("3600 s", "correct the clock");
+    }
+
+    @Test
     void onlyDataOfThisLevelIsFinalized() throws IOException {
         assertThat(NewKeys.isFinalized(data)).isFalse();
 

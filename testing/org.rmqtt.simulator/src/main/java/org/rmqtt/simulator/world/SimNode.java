@@ -82,7 +82,9 @@ public final class SimNode {
             process.setBatchLimits(standard -> cluster.settings().limits().batchLimit(standard, salt));
             clock = new ClusterClock(
                     process, new SteadyClock(process::currentTimeMillis, process::nanoTime, process::suspendedMillis));
-            Optional.ofNullable(checkpoint).ifPresent(clock::restore);
+            Optional.ofNullable(checkpoint)
+                    .filter(last -> level.hasClockOffset())
+                    .ifPresent(clock::restore);
             broker = new Broker(clock, id, process, new TopicTrees());
             broker.persistClockTo(latest -> checkpoint = latest);
             broker.memory().setLimit(cluster.settings().memoryBytes());

@@ -121,6 +121,20 @@ class FinalizationTest extends ClusterScenario {
         assertThat(offsetDays()).containsOnly(-days);
     }
 
+    /** The previous release does not update the checkpoint. */
+    @Test
+    void aStartBeforehandIgnoresTheCheckpointOfTheClock() {
+        update(1);
+        stepClocks(cluster.nodes(), 30);
+        terminate(1);
+        cluster.node(1).stepClock(-Duration.ofDays(30).toMillis());
+
+        cluster.node(1).start();
+
+        until("the broker exists", () -> cluster.node(1).broker() != null);
+        assertThat(offsetDays()).containsExactly(0L);
+    }
+
     @ParameterizedTest
     @CsvSource({"2, 30", "2, -30", "3, 30", "3, -30"})
     void oneWrongClockDoesNotMoveTheClusterBeforehand(int nodes, long days) {
