@@ -28,6 +28,7 @@
     <module>platform/org.rmqtt.runtime</module>
     <module>platform/org.rmqtt.console</module>
     <module>platform/org.rmqtt.config</module>
+    <module>platform/org.rmqtt.container</module>
     <module>platform/org.rmqtt.launcher</module>
     <module>platform/org.rmqtt.shell</module>
     <module>extensions/operations/org.rmqtt.http.api</module>

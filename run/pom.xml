@@ -69,6 +69,9 @@
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.mosquitto</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.tools</artifactId><version>${project.version}</version><scope>test</scope></dependency>
 
+    <!-- for other containers, and no bundles of the server -->
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.container</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+
     <!-- programs that this build runs -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.packaging</artifactId><version>${project.version}</version><scope>test</scope></dependency>
 
@@ -203,6 +206,15 @@
               <includeArtifactIds>org.rmqtt.launcher,org.apache.felix.framework,picocli,slf4j-api,logback-classic,logback-core</includeArtifactIds>
             </configuration>
           </execution>
+          <execution>
+            <id>containers</id>
+            <phase>package</phase>
+            <goals><goal>copy-dependencies</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/containers</outputDirectory>
+              <includeArtifactIds>org.rmqtt.container,org.osgi.service.condition,org.apache.felix.framework,slf4j-api,logback-classic,logback-core</includeArtifactIds>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -213,7 +225,7 @@
             <id>clear-export</id>
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
-            <configuration><target><delete dir="${project.build.directory}/export"/><delete dir="${project.build.directory}/launcher"/></target></configuration>
+            <configuration><target><delete dir="${project.build.directory}/export"/><delete dir="${project.build.directory}/launcher"/><delete dir="${project.build.directory}/containers"/><delete dir="${project.build.directory}/osgi"/></target></configuration>
           </execution>
           <execution>
             <id>jar</id>
@@ -231,6 +243,7 @@
                       <manifest>
                         <attribute name="Bundle-ManifestVersion" value="2"/>
                         <attribute name="Bundle-SymbolicName" value="io.netty.@{name}"/>
+                        <attribute name="Bundle-Version" value="${netty.version}"/>
                         <attribute name="Fragment-Host" value="io.netty.@{host}"/>
                       </manifest>
                       <zipfileset src="${project.build.directory}/netty/netty-@{name}.jar" includes="META-INF/native/*,META-INF/*.txt,META-INF/license/*"/>
@@ -311,6 +324,8 @@
                   <arg value="${sdk}/repository/org/rmqtt/rmqtt-embedded-plugins/${project.version}/rmqtt-embedded-plugins-${project.version}.jar"/>
                 </tool>
                 <tool classname="org.rmqtt.packaging.BrokerCapabilities"><arg line="sdk/repository/broker.bndrun export/rmqtt launcher"/></tool>
+                <copy todir="${project.build.directory}/containers"><fileset dir="${project.build.directory}/natives" includes="*linux*" excludes="*io_uring*"/></copy>
+                <tool classname="org.rmqtt.packaging.KarafRepository"><arg line="osgi/repository ../karaf/features.xml ${project.version} export/rmqtt containers"/></tool>
                 <checksum algorithm="MD5" fileext=".md5"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
                 <checksum algorithm="SHA-1" fileext=".sha1"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
                 <copy todir="${sdk}/project" encoding="UTF-8">
@@ -332,6 +347,18 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>biz.aQute.bnd</groupId>
+        <artifactId>bnd-indexer-maven-plugin</artifactId>
+        <version>${bnd.version}</version>
+        <configuration>
+          <inputDir>${project.build.directory}/osgi/repository</inputDir>
+          <outputFile>${project.build.directory}/osgi/index.xml</outputFile>
+          <includeGzip>false</includeGzip>
+          <attach>false</attach>
+        </configuration>
+        <executions><execution><id>index</id><phase>package</phase><goals><goal>local-index</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>

@@ -13,6 +13,15 @@ public interface BootGate {
     /** The {@code osgi.condition.id} of the condition that listeners wait for. */
     String CONDITION_ID = "rmqtt.boot.complete";
 
+    /** The broker, before it is registered as a service. */
+    BrokerRuntime runtime();
+
+    /**
+     * Registers the {@link BrokerRuntime}, unless that has happened. A container starts all bundles in any order, and a feed or a cluster
+     * must not start before the sessions are recovered. Any thread.
+     */
+    void recovered();
+
     /**
      * Opens the gate; any thread, any number of times.
      *

@@ -108,7 +108,10 @@ public record DeclaredKey(
     }
 
     /** The value in a component's property; null if it stands for the default. Some forms have a list for every key. */
-    Object written(Object property) {
+    public Object written(Object property) {
+        if (isList() && property instanceof String text && ListText.isList(text)) {
+            return ListText.items(text);
+        }
         Object value = !isList() && property instanceof Object[] array ? array.length == 0 ? null : array[0] : property;
         boolean isText = type instanceof ValueType.Text
                 || type instanceof ValueType.Rate

@@ -78,6 +78,11 @@ public interface NodeConfig {
      */
     void deleteListener(String listener) throws IOException;
 
+    /** Whether a container starts a plug-in. It needs no entry in {@code plugins.default_startups} there. False under {@code rmqttd}. */
+    default boolean isStartedByContainer(String plugin) {
+        return false;
+    }
+
     /**
      * Checks that a stopped plug-in could use its settings on this node. Blocks.
      *

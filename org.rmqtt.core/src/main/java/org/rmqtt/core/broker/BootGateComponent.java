@@ -9,9 +9,11 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.condition.Condition;
 import org.rmqtt.api.broker.BootGate;
+import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.AuthDecision;
@@ -21,22 +23,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Registers the condition that listeners wait for. */
-@Component
+@Component(immediate = true)
 public final class BootGateComponent implements BootGate {
     private static final Logger LOG = LoggerFactory.getLogger(BootGateComponent.class);
 
     private final BundleContext context;
     private final BrokerHolder holder;
+    private final RuntimeService runtime;
     private boolean opened;
 
     /** Present once the listeners have opened early. */
     private Optional<ServiceRegistration<?>> refusal = Optional.empty();
 
-    /** The condition is registered in the name of the core, which never goes away while the node runs. */
+    private Optional<ServiceRegistration<?>> condition = Optional.empty();
+
+    /** The gate lives as long as its broker, whoever uses it. */
     @Activate
-    public BootGateComponent(BundleContext context, @Reference BrokerHolder holder) {
+    public BootGateComponent(BundleContext context, @Reference BrokerHolder holder, @Reference RuntimeService runtime) {
         this.context = context;
         this.holder = holder;
+        this.runtime = runtime;
+    }
+
+    @Override
+    public BrokerRuntime runtime() {
+        return runtime.runtime();
+    }
+
+    @Override
+    public void recovered() {
+        runtime.register();
     }
 
     @Override
@@ -48,6 +64,7 @@ public final class BootGateComponent implements BootGate {
             }
             holder.broker().begin();
             refusal.ifPresentOrElse(ServiceRegistration::unregister, this::registerCondition);
+            refusal = Optional.empty();
         }
     }
 
@@ -65,7 +82,15 @@ public final class BootGateComponent implements BootGate {
     private void registerCondition() {
         Hashtable<String, Object> properties = new Hashtable<>();
         properties.put(Condition.CONDITION_ID, CONDITION_ID);
-        context.registerService(Condition.class, Condition.INSTANCE, properties);
+        condition = Optional.of(context.registerService(Condition.class, Condition.INSTANCE, properties));
+    }
+
+    /** The listeners of the next broker must wait for its plug-ins again. */
+    @Deactivate
+    synchronized void deactivate() {
+        opened = true;
+        condition.ifPresent(ServiceRegistration::unregister);
+        refusal.ifPresent(ServiceRegistration::unregister);
     }
 
     /** Keeps clients out and the node unready, as closed listeners would. */

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -22,7 +21,6 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.osgi.service.metatype.annotations.Option;
 import org.rmqtt.api.access.AccessControl;
-import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.api.config.ConfigValues;
@@ -33,6 +31,7 @@ import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.core.client.BusyCheck;
@@ -187,9 +186,10 @@ public final class BrokerComponent {
 
     private final NettyLoops loops;
     private final Broker broker;
-    private final Optional<ClockFile> clockFile;
+    private final ClockFile clockFile;
     private final IndexRebuilder rebuilder;
     private final BusyCheck busy;
+    private final RuntimeService runtime;
     private final ExecutorService watchdog;
     private final ExecutorService levelWriter;
     private final List<Object> startKeys;
@@ -201,17 +201,16 @@ public final class BrokerComponent {
             BundleContext context, Map<String, Object> properties, @Reference TopicIndexBinding indexes) {
         Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
         loops = new NettyLoops(config.loops(), config.io());
-        String dataDir = context.getProperty("rmqtt.data.dir");
+        Path dataDir = Host.dataDirectory(context);
         ClusterClock clock = new ClusterClock(SystemEnvironment.INSTANCE, BrokerTime.clock());
-        clockFile = Optional.ofNullable(dataDir).map(directory -> new ClockFile(Path.of(directory), clock));
+        clockFile = new ClockFile(dataDir, clock);
         levelWriter = clock.newExecutor("rmqtt-level", 1);
-        Optional<LevelFile> level = Optional.ofNullable(dataDir)
-                .map(directory -> new LevelFile(Path.of(directory), levelWriter, clock.systemMillis()));
-        if (level.filter(LevelFile::hasClockOffset).isPresent()) {
-            clockFile.flatMap(ClockFile::read).ifPresent(clock::restore);
+        LevelFile level = new LevelFile(dataDir, levelWriter, clock.systemMillis());
+        if (level.hasClockOffset()) {
+            clockFile.read().ifPresent(clock::restore);
         }
         broker = new Broker(clock, config.id(), loops, indexes.latest());
-        clockFile.ifPresent(file -> broker.persistClockTo(file::persist));
+        broker.persistClockTo(clockFile::persist);
         rebuilder = new IndexRebuilder(broker);
         indexes.listen(rebuilder::use);
         StartupHeapGuard.start(broker::isStarting, broker.journal().storeSize());
@@ -224,19 +223,21 @@ public final class BrokerComponent {
         });
         broker.hooks().monitor().findBundlesWith(BrokerComponent::bundleOf);
         configure(config);
-        level.ifPresent(broker.cluster().finalizer()::start);
-        if (dataDir != null) {
-            ConnectionNumberFile numbers = new ConnectionNumberFile(Path.of(dataDir), levelWriter);
-            broker.connectionNumbers().restore(numbers.read(), numbers::write);
-        }
+        broker.cluster().finalizer().start(level);
+        ConnectionNumberFile numbers = new ConnectionNumberFile(dataDir, levelWriter);
+        broker.connectionNumbers().restore(numbers.read(), numbers::write);
         watchdog = new LoopWatchdog(broker.hooks().monitor(), loops.turnEnds(), ProcessLoad::cpuNanos).start();
-        NodeRuntime runtime = new NodeRuntime(broker);
+        runtime = new RuntimeService(context, new NodeRuntime(broker));
         offer(context, StateMachine.class, broker.cluster().stateMachine());
         offer(context, Broadcast.class, broker.broadcast());
         offer(context, SessionLoops.class, loops);
         offer(context, ConnectionGate.class, broker.gate());
         offer(context, AccessControl.class, broker.gate().access());
-        offer(context, BrokerRuntime.class, runtime);
+        if (Host.isRmqttd(context)) {
+            // it starts the plug-ins after the recovery itself, and its consoles report on that recovery
+            runtime.register();
+        }
+        offer(context, RuntimeService.class, runtime);
         offer(
                 context,
                 SettingsLog.class,
@@ -314,10 +315,11 @@ public final class BrokerComponent {
 
     @Deactivate
     void deactivate() {
+        runtime.close();
         registrations.forEach(ServiceRegistration::unregister);
         rebuilder.close();
         broker.close();
-        clockFile.ifPresent(ClockFile::close);
+        clockFile.close();
         watchdog.shutdown();
         levelWriter.shutdown();
         loops.close();

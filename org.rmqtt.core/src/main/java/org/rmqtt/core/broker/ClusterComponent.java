@@ -1,6 +1,5 @@
 package org.rmqtt.core.broker;
 
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.SynchronousBundleListener;
@@ -97,7 +96,7 @@ public final class ClusterComponent {
 
     void removeReadiness(Readiness plugin) {
         cluster.explainMissingLog(() -> "");
-        if (context.getBundle(0).getState() != Bundle.STOPPING) {
+        if (!CoreBundle.isStopping(context)) {
             logs.pluginStops(plugin, network);
         }
     }
@@ -139,7 +138,7 @@ public final class ClusterComponent {
 
     /** The log works until this returns. */
     void unsetLog(CommandLog log) {
-        if (context.getBundle(0).getState() == Bundle.STOPPING) {
+        if (CoreBundle.isStopping(context)) {
             cluster.unsetLog(log, true);
         } else {
             logs.unbind(log, network);

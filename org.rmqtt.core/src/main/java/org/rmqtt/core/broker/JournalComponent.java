@@ -6,7 +6,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.framework.BundleListener;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
@@ -19,12 +18,12 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.condition.Condition;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.host.Host;
+import org.rmqtt.api.host.NodeControl;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.recovery.JournalSupervisor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Binds the journal of a plug-in to the running broker, and tells an explicit change to memory only from a journal that is absent.
@@ -34,7 +33,6 @@ import org.slf4j.LoggerFactory;
         service = {},
         immediate = true)
 public final class JournalComponent implements Readiness {
-    private static final Logger LOG = LoggerFactory.getLogger(JournalComponent.class);
     private static final String PLUGIN = "rmqtt-session-storage";
 
     private final Broker broker;
@@ -81,20 +79,14 @@ public final class JournalComponent implements Readiness {
         }
     }
 
-    /** The launcher starts a new framework when this one has stopped. */
     private void restartNode() {
-        try {
-            if (!isShuttingDown()) {
-                System.setProperty("rmqtt.restart", "true");
-                context.getBundle(0).stop();
-            }
-        } catch (BundleException e) {
-            LOG.error("Failed to restart the node: {}", e.getMessage());
+        if (!isShuttingDown()) {
+            Host.control(context, NodeControl::restart);
         }
     }
 
     private boolean isShuttingDown() {
-        return context.getBundle(0).getState() == Bundle.STOPPING;
+        return CoreBundle.isStopping(context);
     }
 
     private synchronized void updateRequirement() {

@@ -22,6 +22,7 @@ import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.connection.RefusedClient;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.transport.tls.CertificateStore;
@@ -101,9 +102,7 @@ public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSou
                 properties,
                 loops,
                 gate,
-                Optional.ofNullable(context.getProperty("rmqtt.data.dir"))
-                        .map(Path::of)
-                        .orElse(null),
+                Host.dataDirectory(context),
                 opened -> context.registerService(
                         new String[] {
                             ListenerInfo.class.getName(), Runnable.class.getName(), AlarmSource.class.getName()

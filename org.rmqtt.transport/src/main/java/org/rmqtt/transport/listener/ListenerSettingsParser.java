@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,7 +43,17 @@ final class ListenerSettingsParser {
     private ListenerSettingsParser(String pid, Map<String, ?> values) {
         this.pid = pid;
         settings = new Settings(pid);
-        config = settings.as(ListenerConfig.class, values);
+        config = settings.as(ListenerConfig.class, withKind(pid, values));
+    }
+
+    /** A listener named {@code tls.external} must not fall back to plain TCP because its configuration has no {@code kind}. */
+    private static Map<String, ?> withKind(String pid, Map<String, ?> values) {
+        Map<String, Object> all = new HashMap<>(values);
+        String prefix = pid.substring(pid.indexOf('~') + 1).split("[^A-Za-z]", 2)[0];
+        if (Stream.of(ListenerKind.values()).anyMatch(kind -> kind.name().equalsIgnoreCase(prefix))) {
+            all.putIfAbsent("kind", prefix);
+        }
+        return all;
     }
 
     /**

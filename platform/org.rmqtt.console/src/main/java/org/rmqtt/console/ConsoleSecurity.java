@@ -24,6 +24,7 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.http.RequestOrigin;
 import org.rmqtt.api.login.LoginException;
 import org.rmqtt.api.login.Logins;
@@ -87,7 +88,7 @@ public final class ConsoleSecurity implements SecurityProvider {
     /** Reads the hash, or makes a password and shows it. */
     @Activate
     public ConsoleSecurity(BundleContext context, Map<String, Object> properties) throws IOException {
-        file = Path.of(context.getProperty("rmqtt.data.dir"), FILE);
+        file = Host.dataDirectory(context).resolve(FILE);
         modified(properties);
     }
 

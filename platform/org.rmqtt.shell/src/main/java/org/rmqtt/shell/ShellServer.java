@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +20,7 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.host.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +61,7 @@ public final class ShellServer {
         this.context = context;
         executor = new ThreadPoolExecutor(
                 0, MAX_SHELLS, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), task -> thread(task, "shell"));
-        file = new ShellFile(Path.of(context.getProperty("rmqtt.data.dir")).resolve("shell"));
+        file = new ShellFile(Host.dataDirectory(context).resolve("shell"));
         boolean wanted =
                 new Settings("org.rmqtt.shell").as(Config.class, properties).enable();
         socket = wanted ? new ServerSocket(0, MAX_SHELLS, InetAddress.getLoopbackAddress()) : null;

@@ -14,6 +14,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.FieldOption;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.support.backup.FileTrees;
@@ -38,7 +39,7 @@ public final class StageBackupCommand {
 
     @Activate
     public StageBackupCommand(BundleContext context) {
-        staging = Path.of(context.getProperty("rmqtt.data.dir"), DataFiles.STAGING);
+        staging = Host.dataDirectory(context).resolve(DataFiles.STAGING);
         latest = staging;
     }
 

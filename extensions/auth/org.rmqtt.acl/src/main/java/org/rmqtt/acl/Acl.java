@@ -1,9 +1,7 @@
 package org.rmqtt.acl;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.framework.BundleContext;
@@ -15,6 +13,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
@@ -40,8 +39,7 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
 
     private final SecurityServices services;
 
-    /** Empty without a data directory, as in an embedded broker. */
-    private final Optional<RulesMarker> marker;
+    private final RulesMarker marker;
 
     /** Null until there have been rules that can be read. */
     private volatile RuleBook rules;
@@ -50,9 +48,7 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
     @Activate
     public Acl(BundleContext context, Map<String, Object> properties) {
         services = new SecurityServices(context, "rmqtt-acl", this);
-        marker = Optional.ofNullable(context.getProperty("rmqtt.data.dir"))
-                .map(Path::of)
-                .map(RulesMarker::new);
+        marker = new RulesMarker(Host.dataDirectory(context));
         modified(properties);
     }
 
@@ -63,7 +59,7 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
             List<String> texts = properties.containsKey("rules") ? List.of(config.rules()) : DEFAULT_RULES;
             rules = new RuleBook(texts, config.disconnect__if__pub__rejected());
             // the configuration passes the built-in rules if its files have none
-            marker.ifPresent(each -> each.configure(!texts.equals(DEFAULT_RULES)));
+            marker.configure(!texts.equals(DEFAULT_RULES));
             return config.priority();
         });
     }
@@ -75,7 +71,7 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
 
     @Override
     public List<Condition> conditions() {
-        return marker.map(RulesMarker::conditions).orElse(List.of());
+        return marker.conditions();
     }
 
     @Override

@@ -38,6 +38,7 @@ import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
@@ -104,7 +105,7 @@ public final class BanKeeper implements Gatekeeper, Bans, PluginFigures, Backup,
     public BanKeeper(BundleContext context, @Reference AccessControl access, Map<String, Object> properties) {
         this.context = context;
         this.access = access;
-        file = new BanFile(Path.of(context.getProperty("rmqtt.data.dir"), "bans"));
+        file = new BanFile(Host.dataDirectory(context).resolve("bans"));
         expected = new ExpectedFile(file.path(), "lifts its bans", () -> exchange != null);
         expected.check();
         services = new SecurityServices(context, NAME, this);

@@ -18,6 +18,7 @@ import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -318,7 +319,7 @@ public final class Site {
 
     /** The data directory of this node. */
     public Path dataDir() {
-        return Path.of(context.getProperty("rmqtt.data.dir"));
+        return Host.dataDirectory(context);
     }
 
     /** The link may take more now. */

@@ -31,6 +31,7 @@ import org.rmqtt.api.config.SuspendedTable;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.link.LinkConnection;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
@@ -102,7 +103,7 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
         ScheduledExecutorService sweeper = thread(LinkIds.PLUGIN + "-retained");
         LinkCopies copies = new LinkCopies(runtime().retainedState(), sweeper);
         ScheduledExecutorService thread = thread(LinkIds.PLUGIN);
-        Path dataDir = Path.of(bundle.getProperty("rmqtt.data.dir"));
+        Path dataDir = Host.dataDirectory(bundle);
         Bundle framework = bundle.getBundle(Constants.SYSTEM_BUNDLE_ID);
         SubscriberWatch subscribers =
                 new SubscriberWatch(runtime(), filters, thread, dataDir, () -> framework.getState() == Bundle.STOPPING);

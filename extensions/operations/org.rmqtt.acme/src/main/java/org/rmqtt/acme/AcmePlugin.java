@@ -28,6 +28,7 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigFile;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.time.BrokerTime;
@@ -72,7 +73,7 @@ public final class AcmePlugin implements AlarmSource {
         settings = AcmeSettings.of(properties);
         String main = context.getProperty("rmqtt.config.file");
         files = name -> ConfigFile.beside(main, name);
-        store = new StateStore(Path.of(context.getProperty("rmqtt.data.dir")));
+        store = new StateStore(Host.dataDirectory(context));
         peers = new PeerExchange(runtime.nodeId(), store);
         renewer = new Renewer(
                 runtime.nodeId(),

@@ -20,6 +20,7 @@ import org.osgi.service.metatype.annotations.Option;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +100,7 @@ public final class OpenTelemetry implements PluginFigures {
     public OpenTelemetry(BundleContext context, @Reference BrokerRuntime runtime, Map<String, Object> properties) {
         this.runtime = runtime;
         // behind the version the launcher says which Java it is
-        String version = String.valueOf(context.getProperty("rmqtt.version")).replaceFirst(" .*", "");
+        String version = Host.version(context).replaceFirst(" .*", "");
         snapshot = new Snapshot(runtime.nodeId(), version);
         apply(OtlpSettings.of(properties));
     }

@@ -10,7 +10,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -25,6 +24,7 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.Readiness;
@@ -83,8 +83,7 @@ public final class RaftComponent implements Services {
             @Reference StateMachine machine) {
         this.context = context;
         nodeId = runtime.nodeId();
-        String folder = context.getProperty("rmqtt.data.dir");
-        data = Path.of(folder == null ? "data/" + nodeId : folder);
+        data = Host.dataDirectory(context);
         this.networks = networks;
         this.machine = machine;
         readiness = context.registerService(
@@ -209,19 +208,7 @@ public final class RaftComponent implements Services {
         return context.registerService(CommandLog.class, log, new Hashtable<>())::unregister;
     }
 
-    /** The launcher ends the process with this code when the framework has stopped. */
     private void exit(int code) {
-        System.setProperty("rmqtt.exit.code", Integer.toString(code));
-        Thread stop = new Thread(
-                () -> {
-                    try {
-                        context.getBundle(0).stop();
-                    } catch (BundleException | IllegalStateException e) {
-                        LOG.error("Failed to stop the OSGi framework: {}", e.getMessage());
-                    }
-                },
-                "rmqtt-raft-exit");
-        stop.setDaemon(true);
-        stop.start();
+        Host.control(context, node -> node.shutDown(code));
     }
 }

@@ -1,7 +1,6 @@
 package org.rmqtt.config.cluster;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,12 +42,13 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NoQuorumException;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Entry;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Gatekeeper;
-import org.rmqtt.config.sync.NodeProperties;
+import org.rmqtt.config.key.NodeProperties;
 import org.rmqtt.support.toml.Canonical;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -116,7 +116,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
         builtIn = List.of(
                 new SettingsScope(node, keys, this::localKeys, suspended::suspend),
                 new PluginsScope(node, () -> registry, barrier));
-        applier = new Applier(Path.of(context.getProperty("rmqtt.data.dir")));
+        applier = new Applier(Host.dataDirectory(context));
         drift = new DriftWatch(this::scopes, this::localKeys, thread);
         edits = new WithdrawalWatch(log, this::scopes, applier, thread);
         revisions = new Revisions(
@@ -124,8 +124,8 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
                 () -> Stream.concat(scopes().stream(), Stream.of(new AgreedEdits()))
                         .toList(),
                 this::localKeys);
-        revocations = new PendingRevocations(
-                Path.of(context.getProperty("rmqtt.data.dir")), log, this::scopes, applier::appliedVersion, thread);
+        revocations =
+                new PendingRevocations(Host.dataDirectory(context), log, this::scopes, applier::appliedVersion, thread);
     }
 
     private static ThreadFactory daemon(String name) {

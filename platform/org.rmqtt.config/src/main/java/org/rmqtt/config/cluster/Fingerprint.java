@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
-import org.rmqtt.config.load.TablePath;
+import org.rmqtt.config.key.TablePath;
 import org.rmqtt.support.toml.Canonical;
 
 /** The digests of a scope's shared values, in buckets, so that nodes can find a differing key without exchanging all keys. Immutable. */

@@ -36,7 +36,7 @@ import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource.Condition;
-import org.rmqtt.config.sync.RollbackRisks;
+import org.rmqtt.config.key.RevocationFile;
 import org.rmqtt.support.toml.StateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +100,7 @@ final class PendingRevocations {
             ToLongFunction<String> appliedVersion,
             Executor thread) {
         this.appliedVersion = appliedVersion;
-        file = RollbackRisks.pendingRevocations(dataDirectory);
+        file = RevocationFile.in(dataDirectory);
         this.log = log;
         this.scopes = scopes;
         this.thread = thread;

@@ -17,7 +17,7 @@ import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.sync.NodeProperties;
+import org.rmqtt.config.key.NodeProperties;
 
 /** Which plug-ins run: a view of {@code plugins.default_startups} and {@code plugins.disabled_default_startups}. Thread-safe. */
 final class PluginsScope implements ConfigScope {

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.config.load.Paths;
-import org.rmqtt.config.load.TablePath;
-import org.rmqtt.config.sync.NodeProperties;
+import org.rmqtt.config.key.NodeProperties;
+import org.rmqtt.config.key.Paths;
+import org.rmqtt.config.key.TablePath;
 import org.rmqtt.support.toml.Canonical;
 
 /** The settings of all plug-ins, as {@code plug-in/key}. Thread-safe. */

@@ -16,7 +16,7 @@ import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.config.SettingsLog.Revision;
-import org.rmqtt.config.load.TablePath;
+import org.rmqtt.config.key.TablePath;
 
 /**
  * Addresses the tables in the cluster configuration by name. Its keys have an index, as in {@code bridges.0.password}, but a node's

@@ -9,7 +9,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.config.cluster.ClusterSettings;
-import org.rmqtt.config.sync.NodeProperties;
+import org.rmqtt.config.key.NodeProperties;
 import org.rmqtt.support.link.LinkCommand;
 import org.rmqtt.support.link.LinkRequests;
 import org.rmqtt.support.link.LinkSetup;

@@ -17,8 +17,8 @@ import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.cluster.ClusterSettings;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.NodeProperties;
 import org.rmqtt.config.key.Section;
-import org.rmqtt.config.sync.NodeProperties;
 import org.rmqtt.support.link.LinkStore;
 
 /**

@@ -18,6 +18,7 @@ import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.CorePlugins;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.Nearest;
+import org.rmqtt.config.key.Paths;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.RuleLists;
 import org.rmqtt.config.key.Section;

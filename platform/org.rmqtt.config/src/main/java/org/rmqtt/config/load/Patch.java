@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import org.rmqtt.config.key.TablePath;
 import org.rmqtt.support.toml.Canonical;
 
 /**

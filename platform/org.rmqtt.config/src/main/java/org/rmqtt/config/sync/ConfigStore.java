@@ -14,13 +14,14 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.WholeFile;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.Paths;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.RuleLists;
+import org.rmqtt.config.key.ShownValues;
+import org.rmqtt.config.key.TablePath;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Overrides;
-import org.rmqtt.config.load.Paths;
-import org.rmqtt.config.load.TablePath;
 import org.rmqtt.config.load.Value;
 import org.rmqtt.support.toml.FileText;
 import org.rmqtt.support.toml.TomlFile;
@@ -186,7 +187,7 @@ public final class ConfigStore {
             LOG.info(
                     "Changed {} = {} at run time; persisted in {}",
                     path,
-                    change.getValue() == null ? "(default)" : SettingsView.forLog(path, change.getValue()),
+                    change.getValue() == null ? "(default)" : ShownValues.forLog(path, change.getValue()),
                     file == null || overridden.containsKey(change.getKey())
                             ? files.overridesFile().path()
                             : file);

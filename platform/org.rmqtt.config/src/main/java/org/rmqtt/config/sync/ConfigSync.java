@@ -34,10 +34,13 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmKind;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.InstalledBundle;
+import org.rmqtt.config.key.ListenerChange;
+import org.rmqtt.config.key.NodeProperties;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.ClosedBroker;
 import org.rmqtt.config.load.Loaded;
@@ -101,7 +104,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     public ConfigSync(BundleContext context, @Reference ConfigurationAdmin admin) {
         this.context = context;
         String file = context.getProperty("rmqtt.config.file");
-        data = Path.of(context.getProperty("rmqtt.data.dir")).toAbsolutePath();
+        data = Host.dataDirectory(context).toAbsolutePath();
         files = new ConfigFiles(
                 file == null ? null : Path.of(file).toAbsolutePath(),
                 data,

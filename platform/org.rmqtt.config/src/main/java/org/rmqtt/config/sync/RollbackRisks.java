@@ -16,20 +16,15 @@ import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.RevocationFile;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.load.Loaded;
-import org.rmqtt.support.toml.StateFile;
 
 /** Finds the access that a rollback to an earlier release would give back. Calls block. */
 public final class RollbackRisks {
     private static final Duration TOLERATED_OFFSET = Duration.ofMinutes(1);
 
     private RollbackRisks() {}
-
-    /** The file of the revocations that await a quorum, by their keys. Earlier releases ignore it. */
-    public static StateFile pendingRevocations(Path dataDir) {
-        return new StateFile(dataDir.resolve("config").resolve("pending-revocations"));
-    }
 
     /** One sentence for each risk, with its remedy. {@code mainFile} is null if the node has none. */
     public static List<String> of(Loaded loaded, PluginCatalog catalog, Path mainFile, Path dataDir) {
@@ -42,7 +37,7 @@ public final class RollbackRisks {
             }
         }
         try {
-            Set<String> keys = pendingRevocations(dataDir).read().keySet();
+            Set<String> keys = RevocationFile.in(dataDir).read().keySet();
             if (!keys.isEmpty()) {
                 risks.add("the revocation of " + keys.iterator().next() + (keys.size() > 1 ? " and other keys" : "")
                         + " is not committed, and earlier releases forget it; restore the quorum before a rollback");

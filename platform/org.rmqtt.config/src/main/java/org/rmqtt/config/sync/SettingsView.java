@@ -1,7 +1,6 @@
 package org.rmqtt.config.sync;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,19 +10,16 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.DeclaredKey;
-import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.Paths;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.ShownValues;
 import org.rmqtt.config.load.Loaded;
-import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.Value;
-import org.rmqtt.support.toml.TomlLiteral;
 
 /** Shows each key with its value, its source and the values that it overrides. Secrets are masked. */
 final class SettingsView {
-    private static final String MASK = "***";
-
     private SettingsView() {}
 
     /** A setting with the PID and the property that it configures. */
@@ -64,9 +60,7 @@ final class SettingsView {
                         .ifPresent(setting -> entries.add(new Entry(pid, property, setting)));
             }
         }
-        entries.sort(Comparator.comparing(
-                Entry::setting,
-                Comparator.comparing(NodeConfig.Setting::plugin).thenComparing(NodeConfig.Setting::key)));
+        entries.sort(Comparator.comparing(Entry::setting, ShownValues.BY_PLUGIN_AND_KEY));
         return entries;
     }
 
@@ -78,13 +72,14 @@ final class SettingsView {
         for (Value value : chain) {
             boolean hasLocation = value.source() == Value.Source.FILE || value.source() == Value.Source.ENVIRONMENT;
             shown.add(new NodeConfig.Value(
-                    literal(place.path(), value.value()),
+                    ShownValues.literal(place.path(), value.value()),
                     value.source().toString(),
                     hasLocation ? value.location().replaceFirst("^environment variable ", "") : ""));
         }
         Object absent = place.key() == null ? null : place.key().absent();
         if (absent != null && chain.stream().noneMatch(value -> value.source() == Value.Source.DEFAULT)) {
-            shown.add(new NodeConfig.Value(literal(place.path(), absent), Value.Source.DEFAULT.toString(), ""));
+            shown.add(new NodeConfig.Value(
+                    ShownValues.literal(place.path(), absent), Value.Source.DEFAULT.toString(), ""));
         }
         if (shown.isEmpty()) {
             return Optional.empty();
@@ -94,27 +89,5 @@ final class SettingsView {
                 place.path(),
                 shown.get(0),
                 List.copyOf(shown.subList(1, shown.size()))));
-    }
-
-    private static String literal(String path, Object value) {
-        if (KeyCatalog.isSecret(path, value) && !value.equals("")) {
-            return MASK;
-        }
-        // masked before they are quoted, since escapes would hide a password from the mask
-        return TomlLiteral.of(
-                value instanceof Object[] items
-                        ? Stream.of(items).map(SettingsView::masked).toList()
-                        : value instanceof String ? masked(value) : value);
-    }
-
-    static String forLog(String path, Object value) {
-        return KeyCatalog.isSecret(path, value)
-                ? MASK
-                : masked(value instanceof Object[] items ? Arrays.toString(items) : value)
-                        .replace("\n", "\\n");
-    }
-
-    private static String masked(Object value) {
-        return KeyCatalog.withoutUrlSecrets(KeyCatalog.masked(value.toString()));
     }
 }

@@ -21,10 +21,10 @@ import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.Paths;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.load.Loaded;
-import org.rmqtt.config.load.Paths;
 
 /**
  * Finds what keeps a listener, a plug-in or the HTTP server from using a valid configuration on this node. Unlike the resolver, it

@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.config.load.TablePath;
+import org.rmqtt.config.key.TablePath;
 import org.rmqtt.support.toml.Canonical;
 import org.rmqtt.support.toml.TomlFile;
 import org.rmqtt.support.toml.TomlLiteral;

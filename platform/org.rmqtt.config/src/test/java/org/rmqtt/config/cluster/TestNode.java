@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.config.SettingsLog;
+import org.rmqtt.config.key.NodeProperties;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.key.TestCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.sync.ConfigFiles;
 import org.rmqtt.config.sync.ConfigStore;
-import org.rmqtt.config.sync.NodeProperties;
 import org.rmqtt.config.sync.UsabilityCheck;
 
 /** The configuration of one cluster node, on real files but without the framework. */

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.Dictionary;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -30,6 +31,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.host.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +53,10 @@ public final class Banner {
     private final AccessControl access;
     private final PluginRegistry plugins;
     private final ConfigurationAdmin configurations;
+
+    /** False in a container, whose HTTP server and configuration files are its own. */
+    private final boolean hasConsole;
+
     private boolean secure;
 
     /** A banner of what these services tell. */
@@ -59,7 +65,9 @@ public final class Banner {
             BrokerRuntime runtime,
             AccessControl access,
             PluginRegistry plugins,
-            ConfigurationAdmin configurations) {
+            ConfigurationAdmin configurations,
+            boolean hasConsole) {
+        this.hasConsole = hasConsole;
         this.context = context;
         this.runtime = runtime;
         this.access = access;
@@ -84,7 +92,7 @@ public final class Banner {
             // scripts take the summary as the sign that they can connect
             awaitListeners(tracker, wanted, SLOW_LISTENER_MILLIS);
             long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
-            InetSocketAddress http = httpAddress();
+            InetSocketAddress http = hasConsole ? httpAddress() : null;
             boolean console = answers(http);
             while (!console && System.nanoTime() < deadline) {
                 TimeUnit.MILLISECONDS.sleep(CONSOLE_LOOK_MILLIS);
@@ -186,7 +194,8 @@ public final class Banner {
         for (Configuration each : found == null ? new Configuration[0] : found) {
             Dictionary<String, Object> settings = each.getProperties();
             if (Boolean.parseBoolean(String.valueOf(settings.get("allow_anonymous")))) {
-                names.add(String.valueOf(settings.get("name")));
+                String pid = each.getPid();
+                names.add(Objects.toString(settings.get("name"), pid.substring(pid.indexOf('~') + 1)));
             }
         }
         return names;
@@ -194,7 +203,7 @@ public final class Banner {
 
     private void print(ListenerInfo[] listeners, InetSocketAddress http) throws IOException, InvalidSyntaxException {
         List<String> lines = new ArrayList<>();
-        lines.add("RMQTT " + context.getProperty("rmqtt.version") + ", node " + runtime.nodeId());
+        lines.add("RMQTT " + Host.version(context) + ", node " + runtime.nodeId());
         Arrays.sort(listeners, Comparator.comparing(ListenerInfo::name));
         Set<String> anonymous = anonymous();
         for (ListenerInfo info : listeners) {
@@ -209,11 +218,15 @@ public final class Banner {
         String console = http == null
                 ? "closed"
                 : (secure ? "https://" : "http://") + http.getHostString() + ":" + http.getPort() + CONSOLE_PATH;
-        lines.add(String.format("  %-18s %s", "console", console));
+        if (hasConsole) {
+            lines.add(String.format("  %-18s %s", "console", console));
+        }
         lines.add(String.format("  %-18s %s", "plug-ins", plugins(plugins)));
-        lines.add(String.format("  %-18s %s", "data", context.getProperty("rmqtt.data.dir")));
+        lines.add(String.format("  %-18s %s", "data", Host.dataDirectory(context)));
         String file = context.getProperty("rmqtt.config.file");
-        lines.add(String.format("  %-18s %s", "configuration", file == null ? "built in" : file));
+        if (hasConsole) {
+            lines.add(String.format("  %-18s %s", "configuration", file == null ? "built in" : file));
+        }
         LOG.info("{}", summary(lines));
     }
 

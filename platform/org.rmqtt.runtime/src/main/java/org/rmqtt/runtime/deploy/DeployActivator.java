@@ -4,6 +4,7 @@ import java.time.Duration;
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
+import org.rmqtt.api.host.NodeControl;
 import org.rmqtt.runtime.plugin.Lifecycle;
 import org.rmqtt.runtime.weaving.ServiceLoaderWeaving;
 
@@ -20,6 +21,7 @@ public final class DeployActivator implements BundleActivator {
     @Override
     public void start(BundleContext context) {
         new ServiceLoaderWeaving(context).open();
+        context.registerService(NodeControl.class, new ProcessControl(context), null);
         lifecycle = new Lifecycle(context, System::nanoTime);
         context.registerService(Lifecycle.class, lifecycle, null);
         deployer = new Deployer(context, lifecycle);

@@ -24,6 +24,7 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.hooks.resolver.ResolverHookFactory;
 import org.rmqtt.api.broker.PluginView;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.runtime.deploy.Update.Origin;
 import org.rmqtt.runtime.plugin.Bundles;
 import org.rmqtt.runtime.plugin.Deployments;
@@ -82,11 +83,7 @@ public final class Deployer implements BundleUpdater, UpdateStatus, BundleListen
         directory = path == null
                 ? null
                 : new PluginDirectory(
-                        context,
-                        Path.of(path),
-                        new DeploymentStore(Path.of(context.getProperty("rmqtt.data.dir"))),
-                        updater,
-                        cache);
+                        context, Path.of(path), new DeploymentStore(Host.dataDirectory(context)), updater, cache);
     }
 
     /** Installs the jars of the directory on the calling thread, and then watches for changes. */

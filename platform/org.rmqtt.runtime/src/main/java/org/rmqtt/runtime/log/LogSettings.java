@@ -29,6 +29,7 @@ import org.osgi.service.metatype.annotations.Option;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.support.log.LineLayout;
 import org.slf4j.LoggerFactory;
 
@@ -258,7 +259,7 @@ public final class LogSettings implements Runnable {
 
     private Appender<ILoggingEvent> file(
             LoggerContext logback, Config config, Checked settings, boolean consoleHasAll) {
-        Path data = Path.of(context.getProperty("rmqtt.data.dir"));
+        Path data = Host.dataDirectory(context);
         String file = data.resolve(config.dir()).resolve(config.file()).toString();
         Appender<ILoggingEvent> console = console(logback, settings);
         console.start();

@@ -18,6 +18,11 @@ public final class Bundles {
     private static final int LOCK_ATTEMPTS = 100;
     private static final long LOCK_PAUSE_NANOS = 100_000_000;
 
+    /** Both are in {@code run/rmqtt.bndrun} too. */
+    private static final int PLUGIN_LEVEL = 2;
+
+    private static final int PARKED_LEVEL = 1000;
+
     private Bundles() {}
 
     /** A lifecycle operation. */
@@ -65,6 +70,7 @@ public final class Bundles {
     /** If {@code isPersistent}, the bundle is also marked as started, even if it fails. */
     static void start(BundleContext context, Bundle bundle, boolean isPersistent) throws BundleException {
         retrying(() -> {
+            unpark(bundle);
             if (context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).getState() == Bundle.STARTING) {
                 // the framework's own thread would start a marked bundle
                 startTransiently(bundle);
@@ -75,6 +81,16 @@ public final class Bundles {
             }
             startTransiently(bundle);
         });
+    }
+
+    /** bnd's launcher starts every bundle, so the run descriptor gives the plug-ins a start level that is never reached. */
+    private static void unpark(Bundle bundle) throws BundleException {
+        BundleStartLevel level = bundle.adapt(BundleStartLevel.class);
+        if (level.getStartLevel() == PARKED_LEVEL) {
+            // without its mark, the framework does not start it on a thread of its own
+            bundle.stop();
+            level.setStartLevel(PLUGIN_LEVEL);
+        }
     }
 
     private static void startTransiently(Bundle bundle) throws BundleException {

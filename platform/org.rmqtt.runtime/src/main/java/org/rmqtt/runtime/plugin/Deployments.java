@@ -8,12 +8,13 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.rmqtt.api.broker.PluginView;
+import org.rmqtt.api.host.Host;
 
 /** What an operator has added to the shipped bundles. Any thread. */
 public record Deployments(BundleContext context) {
     /** The launcher installs its bundles by reference. Without the launcher, every bundle counts as shipped. */
     public boolean has(Bundle bundle) {
-        return context.getProperty("rmqtt.bundles.dir") != null
+        return Host.isRmqttd(context)
                 && bundle.getBundleId() != Constants.SYSTEM_BUNDLE_ID
                 && bundle.getSymbolicName() != null
                 && !bundle.getLocation().startsWith("reference:");

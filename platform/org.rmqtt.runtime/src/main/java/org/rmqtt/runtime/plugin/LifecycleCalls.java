@@ -33,10 +33,10 @@ public final class LifecycleCalls implements EventHook, BundleListener, AlarmSou
     private static final Logger LOG = LoggerFactory.getLogger(LifecycleCalls.class);
 
     /** The system property from which the launcher reads the exit code. */
-    static final String EXIT_CODE = "rmqtt.exit.code";
+    public static final String EXIT_CODE = "rmqtt.exit.code";
 
     /** The system property that is set while the framework stops only to start again. */
-    private static final String RESTART = "rmqtt.restart";
+    public static final String RESTART = "rmqtt.restart";
 
     private static final Duration REPORTED_FOR = Duration.ofMinutes(10);
 

@@ -1,10 +1,10 @@
 package org.rmqtt.runtime.plugin;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -37,6 +37,7 @@ import org.rmqtt.api.broker.PluginRegistry.PluginException;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.runtime.banner.Banner;
 import org.slf4j.Logger;
@@ -137,6 +138,7 @@ public final class PluginStarter {
     private final BundleContext context;
     private final BundleListener arrivals = this::bundleChanged;
     private final AtomicBoolean startsAgain = new AtomicBoolean();
+    private final AtomicBoolean isApplyDue = new AtomicBoolean();
 
     /** Done a moment after the listeners have opened. */
     private final CompletableFuture<Void> listening = new CompletableFuture<>();
@@ -144,6 +146,9 @@ public final class PluginStarter {
     /** What is started after that, one after the other. */
     private CompletableFuture<Void> unlisted = listening;
 
+    private final Optional<ConfiguredPlugins> container;
+    private final Thread boot;
+    private volatile Config config;
     private volatile Set<String> wanted = Set.of();
 
     /** Starts what is wanted and opens the gate. */
@@ -153,16 +158,17 @@ public final class PluginStarter {
             Config config,
             @Reference ServiceComponentRuntime components,
             @Reference BootGate gate,
-            @Reference BrokerRuntime runtime,
             @Reference AccessControl access,
             @Reference ConfigurationAdmin configurations) {
         this.context = context;
-        required = new RequiredPlugins(
-                Path.of(context.getProperty("rmqtt.data.dir"), "security-plugins"), System::nanoTime);
+        BrokerRuntime runtime = gate.runtime();
+        required = new RequiredPlugins(Host.dataDirectory(context).resolve("security-plugins"), System::nanoTime);
         // the activator of this bundle has registered it
         lifecycle = context.getService(context.getServiceReference(Lifecycle.class));
         lifecycle.setMonitor(runtime.pluginMonitor());
         plugins = new Plugins(context, lifecycle, components, configurations, required, access::dismiss);
+        container = plugins.container();
+        this.config = config;
         registration = context.registerService(PluginRegistry.class, plugins, new Hashtable<>());
         deployments = new DeploymentWatch(plugins);
         late = new LatePlugins(plugins);
@@ -182,8 +188,8 @@ public final class PluginStarter {
         afterRecovery.stream().filter(DefaultPlugins.LATER::contains).forEach(this::limitDeferral);
 
         CompletableFuture<Void> settled = unlisted;
-        Banner banner = new Banner(context, runtime, access, plugins, configurations);
-        Thread boot = new Thread(
+        Banner banner = new Banner(context, runtime, access, plugins, configurations, container.isEmpty());
+        boot = new Thread(
                 () -> {
                     try {
                         first.forEach(this::startAtBoot);
@@ -197,6 +203,7 @@ public final class PluginStarter {
                 "rmqtt-boot");
         boot.setDaemon(true);
         boot.start();
+        container.ifPresent(configured -> configured.onChange(this::applyLater));
     }
 
     /** The security plug-ins that an operator has started by hand. Without them, the node would have to refuse all clients. */
@@ -217,6 +224,7 @@ public final class PluginStarter {
         if (afterRecovery.stream().noneMatch(DefaultPlugins::providesLog)) {
             StaleLinkStatus.clear(runtime);
         }
+        gate.recovered();
         afterRecovery.forEach(this::startAtBoot);
         if (afterRecovery.stream().anyMatch(DefaultPlugins::providesLog)) {
             // the node may wait long for a quorum, and operators must be able to revoke access meanwhile
@@ -264,17 +272,41 @@ public final class PluginStarter {
 
     /** Starts what has been added to the list and stops what has been taken away. */
     @Modified
-    void modified(Config config) {
-        apply(config, this::start);
+    void modified(Config changed) {
+        config = changed;
+        if (container.isPresent()) {
+            applyLater();
+        } else {
+            apply(changed, this::start);
+        }
+    }
+
+    /** In a container the plug-ins also change with bundles and other configurations, so one thread applies all changes. */
+    private void applyLater() {
+        if (isApplyDue.compareAndSet(false, true)) {
+            try {
+                later.execute(() -> {
+                    isApplyDue.set(false);
+                    apply(config, this::start);
+                });
+            } catch (RejectedExecutionException stopped) {
+                // no plug-in is started any more
+            }
+        }
     }
 
     private static Set<String> disabled(Config config) {
-        return Set.copyOf(List.of(config.disabled__default__startups()));
+        return Set.copyOf(PluginNames.of(config.disabled__default__startups()));
     }
 
     private Set<String> listed(Config config) {
+        return listed(config, container.map(ConfiguredPlugins::names).orElse(Set.of()));
+    }
+
+    private Set<String> listed(Config config, Set<String> configured) {
         Set<String> listed = new LinkedHashSet<>(DefaultPlugins.FIRST);
-        listed.addAll(List.of(config.default__startups()));
+        listed.addAll(PluginNames.of(config.default__startups()));
+        listed.addAll(configured);
         listed.removeAll(disabled(config));
         listed.removeIf(plugins.parts()::has);
         listed.remove(DefaultPlugins.DELAYED);
@@ -314,7 +346,12 @@ public final class PluginStarter {
                 attempt(() -> plugins.stop(name));
             }
         }
-        required.configure(listed, disabled);
+        required.configure(listed(config, Set.of()), disabled);
+        if (container.isPresent()) {
+            listed.stream()
+                    .filter(name -> DefaultPlugins.SECURITY.contains(name) && !before.contains(name))
+                    .forEach(required::expect);
+        }
     }
 
     /** Whether a listed plug-in is the only reason to install all bundles before the listeners open, and clients do not need it. */
@@ -422,6 +459,8 @@ public final class PluginStarter {
     void deactivate() {
         context.removeBundleListener(arrivals);
         later.shutdownNow();
+        // a container outlives the broker, and the boot may be waiting for a plug-in without a limit
+        container.ifPresent(configured -> boot.interrupt());
         lifecycle.setMonitor(null);
         security.close();
         alarms.unregister();

@@ -97,7 +97,18 @@ final class Plugins implements PluginRegistry {
     /** Whether the node is not to serve clients before a plug-in says that it is ready. */
     boolean isAwaited(String name) {
         return name.equals(STORAGE)
+                || isUninstalled(name)
                 || look(name).filter(PluginHeaders::isAwaited).isPresent();
+    }
+
+    /** Whether a container has yet to install a listed plug-in, which may turn out to restrict access. */
+    private boolean isUninstalled(String name) {
+        return container().isPresent() && look(name).isEmpty() && !DefaultPlugins.LATER.contains(name);
+    }
+
+    /** Empty under {@code rmqttd}. */
+    Optional<ConfiguredPlugins> container() {
+        return Services.with(context, ConfiguredPlugins.class, Optional.empty(), Optional::of);
     }
 
     /** Whether a plug-in has to be there before clients can connect, however long it takes. */
@@ -112,7 +123,7 @@ final class Plugins implements PluginRegistry {
         if (name.equals(STORAGE)) {
             return PluginKind.STORAGE;
         }
-        return DefaultPlugins.SECURITY.contains(name)
+        return DefaultPlugins.SECURITY.contains(name) || isUninstalled(name)
                 ? PluginKind.SECURITY
                 : look(name).map(PluginKind::of).orElse(PluginKind.OTHER);
     }
@@ -461,7 +472,10 @@ final class Plugins implements PluginRegistry {
         }
         unstarted.remove(name);
         try {
-            if (look(name).isEmpty() && (required.release(name) || name.equals(STORAGE))) {
+            if (look(name).isEmpty()
+                    && (required.release(name)
+                            || name.equals(STORAGE)
+                            || container().isPresent())) {
                 switches.turnOff(name);
                 return;
             }

@@ -135,6 +135,11 @@ final class RequiredPlugins {
         return listed.contains(name);
     }
 
+    /** Requires a plug-in that has a configuration, until an operator disables or unloads it. Losing the configuration is not enough. */
+    synchronized void expect(String name) {
+        require(name);
+    }
+
     private void require(String name) {
         states.put(name, listed.contains(name) ? State.LISTED : State.UNLISTED);
         releasedNanos.remove(name);

@@ -25,6 +25,7 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmKind;
@@ -156,7 +157,7 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
             }
             wirings.add(wiring);
             String name = Plugins.mainName(bundle);
-            if (DefaultPlugins.SECURITY.contains(name)) {
+            if (DefaultPlugins.SECURITY.contains(name) && isConfigured(name)) {
                 // it registers its services when its configuration arrives, and refuses clients itself if that is
                 // invalid
                 starting.add(name);
@@ -187,7 +188,19 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
         hasChecked = true;
     }
 
+    /** {@code rmqttd} configures each of its security plug-ins, but a container does not. */
+    private boolean isConfigured(String plugin) {
+        return Services.with(context, ConfiguredPlugins.class, true, container -> container.isConfigured(plugin));
+    }
+
     private String whyMissing(String plugin) {
+        if (Services.with(context, ConfiguredPlugins.class, false, container -> true)) {
+            return "the security plug-in " + plugin + " is required, but "
+                    + (isConfigured(plugin)
+                            ? "its bundle is missing or stopped"
+                            : "has no configuration " + KeyCatalog.pid(plugin))
+                    + "; to run without it, add it to disabled_default_startups in org.rmqtt.plugins";
+        }
         return required.isListed(plugin)
                 ? plugin + " is in plugins.default_startups, but its bundle is missing or failed to start"
                 : "the security plug-in " + plugin + " ran before the restart, but does not run now; start it,"

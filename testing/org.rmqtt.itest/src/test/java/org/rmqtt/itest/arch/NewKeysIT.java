@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.RevocationFile;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Overrides;
@@ -137,7 +138,7 @@ class NewKeysIT {
 
     @Test
     void anUncommittedRemovalIsARisk() throws IOException {
-        RollbackRisks.pendingRevocations(data).write(Map.of("users/pump", ""));
+        RevocationFile.in(data).write(Map.of("users/pump", ""));
 
         assertThat(risks("")).singleElement().asString().contains("users/pump", "quorum");
     }

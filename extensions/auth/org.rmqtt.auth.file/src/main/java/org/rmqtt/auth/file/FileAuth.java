@@ -36,6 +36,7 @@ import org.rmqtt.api.access.Users;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmKind;
@@ -121,7 +122,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     public FileAuth(BundleContext context, Map<String, Object> properties) {
         this.context = context;
         services = new SecurityServices(context, NAME, this);
-        Path data = Path.of(context.getProperty("rmqtt.data.dir"));
+        Path data = Host.dataDirectory(context);
         overrides = UserOverrides.in(data);
         unpersisted = UnsavedChanges.removals(data.resolve("config/users"));
         modified(properties);
@@ -199,7 +200,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     }
 
     private WithdrawnPasswords withdrawn() {
-        return new WithdrawnPasswords(file, Path.of(context.getProperty("rmqtt.data.dir"), "config"));
+        return new WithdrawnPasswords(file, Host.dataDirectory(context).resolve("config"));
     }
 
     private void load() {

@@ -25,8 +25,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.BundleException;
-import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -63,6 +61,7 @@ import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.config.ScopeLog;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.login.IdentityProvider;
 import org.rmqtt.api.login.Logins;
 import org.rmqtt.api.operation.AlarmListener;
@@ -139,6 +138,7 @@ import org.rmqtt.http.api.watch.AlarmBoard;
 import org.rmqtt.http.api.watch.ClientErrors;
 import org.rmqtt.http.api.watch.ConnectionLimitWatch;
 import org.rmqtt.http.api.watch.DropWatch;
+import org.rmqtt.http.api.watch.FelixHealth;
 import org.rmqtt.http.api.watch.Finding;
 import org.rmqtt.http.api.watch.HealthChecks;
 import org.rmqtt.http.api.watch.NodeWatch;
@@ -265,7 +265,7 @@ public final class HttpApi implements ConfigurationListener {
         this.runtime = runtime;
         this.configurations = configurations;
         settings = ApiSettings.of(properties);
-        Path data = Path.of(context.getProperty("rmqtt.data.dir"));
+        Path data = Host.dataDirectory(context);
         tokens = new Tokens(data.resolve("http-api-tokens"), settings.token(), BrokerTime::millis);
         guarded = new GuardedServices(runtime.pluginMonitor());
         jvm = new JvmFigures();
@@ -274,8 +274,7 @@ public final class HttpApi implements ConfigurationListener {
         replicas = new HistoryReplicas(data, () -> settings.retention(), BrokerTime::millis);
         PluginActions plugins = new PluginActions(
                 registry, configurations, config, keys, () -> guarded.figures(figuresOfPlugins), executor, tokens);
-        NodeFacts facts = new NodeFacts(
-                runtime.nodeId(), this::nodeName, String.valueOf(context.getProperty("rmqtt.version")), data);
+        NodeFacts facts = new NodeFacts(runtime.nodeId(), this::nodeName, Host.version(context), data);
         health = new Health(
                 runtime,
                 () -> listeners,
@@ -532,13 +531,8 @@ public final class HttpApi implements ConfigurationListener {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Ends the process as SIGTERM does. */
     private void shutDown() {
-        try {
-            context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
-        } catch (BundleException | IllegalStateException e) {
-            LOG.error("Failed to stop the OSGi framework: {}", e.getMessage());
-        }
+        Host.control(context, node -> node.shutDown(0));
     }
 
     private synchronized void apply() {
@@ -674,7 +668,7 @@ public final class HttpApi implements ConfigurationListener {
     }
 
     private synchronized void openChecks() {
-        if (checks == null && !servlets.isEmpty()) {
+        if (checks == null && !servlets.isEmpty() && FelixHealth.isInstalled(context)) {
             checks = new HealthChecks(context, configurations, health, gate);
         }
     }

@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,6 +29,7 @@ import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.event.EventFields;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -119,7 +119,7 @@ public final class SysTopic implements BrokerListener, PluginFigures {
     /** Publishes from now on. */
     @Activate
     public SysTopic(BundleContext context, @Reference BrokerRuntime runtime, Map<String, Object> properties) {
-        this(Objects.requireNonNullElse(context.getProperty("rmqtt.version"), "unknown"), runtime, properties);
+        this(Host.version(context), runtime, properties);
     }
 
     SysTopic(String version, BrokerRuntime runtime, Map<String, Object> properties) {

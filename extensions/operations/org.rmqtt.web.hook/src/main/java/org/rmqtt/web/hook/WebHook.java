@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.Map;
-import java.util.Objects;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -21,6 +20,7 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmListener;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.slf4j.Logger;
@@ -135,7 +135,7 @@ public final class WebHook implements PluginFigures {
     @Activate
     public WebHook(BundleContext context, @Reference BrokerRuntime runtime, Map<String, Object> properties) {
         HookSettings settings = HookSettings.of(properties);
-        Path data = Path.of(Objects.toString(context.getProperty("rmqtt.data.dir"), ""));
+        Path data = Host.dataDirectory(context);
         hooks = new EventDispatcher(runtime.nodeId(), data, settings);
         registration = context.registerService(BrokerListener.class, hooks, wanted(settings));
         alarms = context.registerService(AlarmListener.class, hooks, null);

@@ -23,6 +23,7 @@ import org.rmqtt.api.cluster.Drainable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.journal.TimedStore;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
@@ -111,7 +112,7 @@ public final class MessageStorage implements PluginFigures {
 
     private Archive archive(Map<String, Object> properties, String node, long mostWaiting) throws IOException {
         StoreConfig config = SETTINGS.as(StoreConfig.class, properties);
-        Path data = Path.of(context.getProperty("rmqtt.data.dir"));
+        Path data = Host.dataDirectory(context);
         return switch (config.storage_type()) {
             case "disk", "sled" -> new Archive(disk(data.resolve(FOLDER), mostWaiting));
             case "redis" ->
@@ -144,7 +145,7 @@ public final class MessageStorage implements PluginFigures {
             StoreConfig config, String key, List<String> urls, String prefix, String node, long mostWaiting)
             throws IOException {
         long timeout = ConfigValues.parseDuration(config.backend__timeout()).toMillis();
-        Path data = Path.of(context.getProperty("rmqtt.data.dir"));
+        Path data = Host.dataDirectory(context);
         return RedisJournal.of(SETTINGS, key, urls, prefix, timeout, node, data, mostWaiting);
     }
 

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -20,6 +21,7 @@ import org.osgi.service.condition.Condition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
@@ -65,11 +67,11 @@ public final class SessionStorage implements PluginFigures {
             BundleContext context, Map<String, Object> properties, @Reference ConfigurationAdmin configurations)
             throws IOException {
         this.context = context;
-        data = Path.of(context.getProperty("rmqtt.data.dir"));
+        data = Host.dataDirectory(context);
         // not from the broker: what it has left to say when it goes is said to this component
         Dictionary<String, Object> ofNode =
                 configurations.getConfiguration("org.rmqtt.node", "?").getProperties();
-        node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
+        node = ofNode == null ? "1" : Objects.toString(ofNode.get("id"), "1").strip();
         place = Place.of(config(properties), node, data);
         // unless the core learns that the type is ram, it waits for a journal
         offer(

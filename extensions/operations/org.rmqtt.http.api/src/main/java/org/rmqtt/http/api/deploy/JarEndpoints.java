@@ -15,6 +15,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
@@ -44,8 +45,7 @@ public final class JarEndpoints {
     public JarEndpoints(BundleContext context, ConfigurationAdmin configurations, NodeQueries queries, Path directory) {
         this.queries = queries;
         policy = new UploadPolicy(context, configurations);
-        store = new JarStore(
-                policy.directory(), directory, new DeploymentStore(Path.of(context.getProperty("rmqtt.data.dir"))));
+        store = new JarStore(policy.directory(), directory, new DeploymentStore(Host.dataDirectory(context)));
         received = directory.resolve("upload.tmp");
     }
 

@@ -323,9 +323,10 @@ public final class PluginActions {
         try {
             Dictionary<String, Object> section =
                     configurations.getConfiguration("org.rmqtt.plugins", "?").getProperties();
-            return section != null
-                    && names(section, "default_startups").contains(plugin)
-                    && !names(section, "disabled_default_startups").contains(plugin);
+            return config.isStartedByContainer(plugin)
+                    || section != null
+                            && names(section, "default_startups").contains(plugin)
+                            && !names(section, "disabled_default_startups").contains(plugin);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -37,7 +37,6 @@ public final class HealthChecks implements AutoCloseable {
     static final String PATH = "/system/health";
 
     private static final Logger LOG = LoggerFactory.getLogger(HealthChecks.class);
-    private static final String CORE = "org.apache.felix.healthcheck.core";
     private static final String SERVLET_PID = "org.apache.felix.hc.core.impl.servlet.HealthCheckExecutorServlet";
     private static final String CONTEXT = "rmqtt-health";
     private static final int PATIENCE_SECONDS = 2;
@@ -86,11 +85,11 @@ public final class HealthChecks implements AutoCloseable {
 
     private Bundle core() throws BundleException {
         for (Bundle bundle : context.getBundles()) {
-            if (CORE.equals(bundle.getSymbolicName())) {
+            if (FelixHealth.CORE.equals(bundle.getSymbolicName())) {
                 return bundle;
             }
         }
-        throw new BundleException(CORE + " is not installed");
+        throw new BundleException(FelixHealth.CORE + " is not installed");
     }
 
     private static Result result(Health health, String subject) {

@@ -1,7 +1,6 @@
 package org.rmqtt.session.storage.redis;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.host.Host;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +45,7 @@ public final class RedisStorage {
         node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
         place = place(properties);
         minReplicas = minReplicas(properties);
-        RedisStore.User user = RedisPlace.user(Path.of(context.getProperty("rmqtt.data.dir")), node);
+        RedisStore.User user = RedisPlace.user(Host.dataDirectory(context), node);
         offer = new Offer(context, place, user, minReplicas);
     }
 

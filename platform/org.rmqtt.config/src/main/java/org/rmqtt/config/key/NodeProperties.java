@@ -1,8 +1,7 @@
-package org.rmqtt.config.sync;
+package org.rmqtt.config.key;
 
 import java.io.IOException;
 import java.util.Map;
-import org.rmqtt.config.key.PluginCatalog;
 
 /** The configuration of this node, for the cluster configuration. Thread-safe. */
 public interface NodeProperties {
@@ -12,13 +11,13 @@ public interface NodeProperties {
     /** The keys that the plug-ins of this node declare. */
     PluginCatalog catalog();
 
-    /** Persists changes, then hands them to Config Admin, as {@link ConfigStore#change} does. Blocks. */
+    /** Persists changes, then hands them to Config Admin. A null value removes its key. Blocks. */
     void change(String pid, Map<String, ?> changes) throws IOException;
 
-    /** The same, as {@link ConfigStore#changeWithSecrets} does. */
+    /** The same, but secrets are written to the files too. Returns where the changes are stored. */
     String changeWithSecrets(String pid, Map<String, ?> changes) throws IOException;
 
-    /** Checks changes, as {@link ConfigStore#check} does. Blocks. */
+    /** Throws an {@link IllegalArgumentException} with the reason if the changes are invalid. Blocks. */
     void check(String pid, Map<String, ?> changes) throws IOException;
 
     /** As {@link org.rmqtt.api.config.NodeConfig#requireStartable}. */

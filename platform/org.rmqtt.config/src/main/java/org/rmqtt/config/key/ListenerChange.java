@@ -1,4 +1,4 @@
-package org.rmqtt.config.sync;
+package org.rmqtt.config.key;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,16 +20,15 @@ import java.util.Set;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.connection.AddressFamily;
 import org.rmqtt.api.connection.SocketFile;
-import org.rmqtt.config.key.Catalog;
 
 /** Refuses a run-time change that is valid as configuration, but after which a listener would not open. */
-final class ListenerChange {
+public final class ListenerChange {
     private static final Set<String> PLAIN = Set.of("tcp", "ws");
 
     private ListenerChange() {}
 
     /** Throws an {@link IllegalArgumentException} with the reason. A new listener has no current values. */
-    static void check(
+    public static void check(
             String listener, Map<String, Object> current, Map<String, ?> changes, Map<String, Object> defaults) {
         String kind = listener.split("\\.", 2)[0];
         if (current.isEmpty()

@@ -1,4 +1,4 @@
-package org.rmqtt.config.sync;
+package org.rmqtt.config.key;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

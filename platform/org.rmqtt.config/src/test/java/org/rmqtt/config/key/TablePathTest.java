@@ -1,4 +1,4 @@
-package org.rmqtt.config.load;
+package org.rmqtt.config.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

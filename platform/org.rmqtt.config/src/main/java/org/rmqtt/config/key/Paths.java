@@ -1,11 +1,8 @@
-package org.rmqtt.config.load;
+package org.rmqtt.config.key;
 
 import java.util.Map;
 import java.util.Optional;
 import org.rmqtt.api.config.DeclaredKey;
-import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.PluginCatalog;
-import org.rmqtt.config.key.Section;
 
 /** Where a property of a PID stands in the files. */
 public final class Paths {

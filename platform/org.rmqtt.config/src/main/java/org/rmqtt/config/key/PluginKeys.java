@@ -1,32 +1,49 @@
-package org.rmqtt.config.sync;
+package org.rmqtt.config.key;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.config.key.Descriptions;
-import org.rmqtt.config.key.InstalledBundle;
-import org.rmqtt.config.key.PluginCatalog;
-import org.rmqtt.config.key.Section;
 
 /** The keys of plug-ins for those who set them at run time. */
-@Component
+@Component(name = "org.rmqtt.config.sync.PluginKeys")
 public final class PluginKeys implements KeyCatalog {
-    private final PluginCatalog catalog;
+    private final BundleContext context;
 
-    /** For the bundles that the launcher has. */
+    // guarded by this
+    private PluginCatalog catalog;
+    private List<Long> bundles = List.of();
+
+    /** For the bundles that the launcher has, or else for those in the framework. */
     @Activate
     public PluginKeys(BundleContext context) {
+        this.context = context;
         catalog = InstalledBundle.catalog(context);
     }
 
+    /** The current catalog. Without the launcher, it is replaced when a bundle is installed, updated or uninstalled. */
+    public synchronized PluginCatalog catalog() {
+        if (context.getProperty(PluginCatalog.FOLDER) == null) {
+            List<Long> now =
+                    Stream.of(context.getBundles()).map(Bundle::getLastModified).toList();
+            if (!now.equals(bundles)) {
+                bundles = now;
+                catalog = InstalledBundle.catalog(context);
+            }
+        }
+        return catalog;
+    }
+
     private Section of(String plugin) {
-        catalog.refresh();
-        return catalog.of(plugin);
+        PluginCatalog current = catalog();
+        current.refresh();
+        return current.of(plugin);
     }
 
     @Override
@@ -52,7 +69,8 @@ public final class PluginKeys implements KeyCatalog {
         if (section == null) {
             return List.of();
         }
-        Descriptions descriptions = new Descriptions(catalog.declaration(plugin).orElseThrow(), section.schema());
+        Descriptions descriptions =
+                new Descriptions(catalog().declaration(plugin).orElseThrow(), section.schema());
         return section.schema().tableKeys(present).stream()
                 .map(key -> new DeclaredKey(
                         key.name(),

@@ -1,0 +1,43 @@
+package org.rmqtt.container;
+
+import java.io.IOException;
+import org.jetbrains.annotations.Nullable;
+import org.osgi.framework.BundleActivator;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.cm.SynchronousConfigurationListener;
+import org.rmqtt.api.host.Host;
+import org.rmqtt.api.host.NodeControl;
+import org.rmqtt.runtime.plugin.ConfiguredPlugins;
+import org.rmqtt.runtime.plugin.Lifecycle;
+import org.rmqtt.support.backup.DataFiles;
+import org.rmqtt.support.lock.FolderLock;
+
+/** Locks the data directory, and registers the services that the components of this bundle look up when they start. */
+public final class ContainerActivator implements BundleActivator {
+    private @Nullable FolderLock lock;
+    private @Nullable Lifecycle lifecycle;
+
+    @Override
+    public void start(BundleContext context) throws IOException {
+        lock = FolderLock.take(Host.dataDirectory(context), DataFiles.NODE_LOCK, FolderLock.PATIENCE_MILLIS);
+        ContainerPlugins plugins = new ContainerPlugins(context);
+        context.addBundleListener(plugins);
+        context.registerService(
+                new String[] {ConfiguredPlugins.class.getName(), SynchronousConfigurationListener.class.getName()},
+                plugins,
+                null);
+        context.registerService(NodeControl.class, new BundleControl(context), null);
+        lifecycle = new Lifecycle(context, System::nanoTime);
+        context.registerService(Lifecycle.class, lifecycle, null);
+    }
+
+    @Override
+    public void stop(BundleContext context) throws IOException {
+        if (lifecycle != null) {
+            lifecycle.close();
+        }
+        if (lock != null) {
+            lock.close();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** What a broker needs in a container other than {@code rmqttd}. */
+package org.rmqtt.container;
