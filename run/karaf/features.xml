@@ -150,7 +150,7 @@
     <feature version="@version@">rmqtt-libraries</feature>
     <bundle start-level="75">io.netty.codec-mqtt</bundle>
     <bundle start-level="75">org.rmqtt.expression</bundle>
-    <bundle start="false">org.rmqtt.bridge</bundle>
+    <bundle>org.rmqtt.bridge</bundle>
     <bundle>org.rmqtt.bridge.http</bundle>
     <bundle>org.rmqtt.bridge.kafka</bundle>
     <bundle>org.rmqtt.bridge.mqtt</bundle>

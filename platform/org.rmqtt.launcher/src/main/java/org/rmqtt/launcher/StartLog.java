@@ -8,6 +8,7 @@ import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.status.NopStatusListener;
+import org.rmqtt.support.log.LibraryLevels;
 import org.rmqtt.support.log.LineLayout;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.IMarkerFactory;
@@ -49,14 +50,7 @@ public final class StartLog implements SLF4JServiceProvider {
         Logger root = logback.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.INFO);
         root.addAppender(console());
-        logback.getLogger("org.eclipse.jetty").setLevel(Level.WARN);
-        logback.getLogger("org.apache.ratis").setLevel(Level.ERROR);
-        logback.getLogger("io.grpc").setLevel(Level.WARN);
-        logback.getLogger("io.netty").setLevel(Level.WARN);
-        logback.getLogger("org.apache.felix").setLevel(Level.WARN);
-        // says at every start that it waits for its configuration
-        logback.getLogger("org.apache.felix.http").setLevel(Level.ERROR);
-        logback.getLogger("osgi").setLevel(Level.WARN);
+        LibraryLevels.apply(logback);
         logback.start();
     }
 

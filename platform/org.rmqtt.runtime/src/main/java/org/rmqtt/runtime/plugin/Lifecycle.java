@@ -233,7 +233,13 @@ public final class Lifecycle implements AutoCloseable {
                 || !reports.isEmpty()
                 || (Plugins.names(bundle).size() <= 1
                         && !(PluginHeaders.isAwaited(bundle)
-                                && inspect(false, problems -> problems.awaitsSwitch(name, bundle))));
+                                && (isUnconfigured(name)
+                                        || inspect(false, problems -> problems.awaitsSwitch(name, bundle)))));
+    }
+
+    /** Whether a container has started the bundle of a plug-in that is not to run. */
+    boolean isUnconfigured(String name) {
+        return Services.with(context, ConfiguredPlugins.class, false, container -> !container.isConfigured(name));
     }
 
     /** The failure of a bundle whose hook has thrown a {@link LinkageError} in one of its first calls. */

@@ -296,7 +296,10 @@ final class Plugins implements PluginRegistry {
         String version = bundle.getVersion().toString();
         PluginStatus status = lifecycle.observe(name, bundle).status();
         int state = bundle.getState();
-        if (state == Bundle.ACTIVE && !status.isOverdue() && names(bundle).size() > 1 && !switches.isOn(name)) {
+        boolean isIdle = names(bundle).size() > 1
+                ? !status.isOverdue() && !switches.isOn(name)
+                : status.cause() == Cause.NOT_REQUESTED && lifecycle.isUnconfigured(name);
+        if (state == Bundle.ACTIVE && isIdle) {
             return new PluginView(name, version, State.STOPPED, "");
         }
         boolean hasFailed =

@@ -6,6 +6,7 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -71,7 +72,8 @@ public final class MessageStorage implements PluginFigures {
         this.context = context;
         Dictionary<String, Object> ofNode =
                 configurations.getConfiguration("org.rmqtt.node", "?").getProperties();
-        String node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
+        String node =
+                ofNode == null ? "1" : Objects.toString(ofNode.get("id"), "1").strip();
         Bounds bounds = bounds(properties);
         store = new Store(bounds, archive(properties, node, bounds.memoryBytes() / WAITING_PART), this::offer);
         cluster = new ClusterStore(store, ClusterStore.newThread());

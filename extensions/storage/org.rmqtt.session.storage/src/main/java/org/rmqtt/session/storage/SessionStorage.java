@@ -81,7 +81,9 @@ public final class SessionStorage implements PluginFigures {
                         Condition.CONDITION_ID,
                         Journal.TYPE_CONDITION,
                         "ram",
-                        place.folder() == null && !place.isRedis()));
+                        place.folder() == null && !place.isRedis(),
+                        "redis",
+                        place.isRedis()));
         redis = place.isRedis() ? new RedisPlugin(context) : null;
         if (place.folder() == null) {
             journal = null;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
@@ -12,9 +13,11 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.condition.Condition;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.host.Host;
+import org.rmqtt.api.journal.Journal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +27,13 @@ import org.slf4j.LoggerFactory;
         configurationPid = "org.rmqtt.session.storage",
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         immediate = true,
-        service = {})
+        service = {},
+        // a container starts this bundle whatever the type is
+        reference =
+                @Reference(
+                        name = "type",
+                        service = Condition.class,
+                        target = "(&(" + Condition.CONDITION_ID + "=" + Journal.TYPE_CONDITION + ")(redis=true))"))
 public final class RedisStorage {
     private static final Logger LOG = LoggerFactory.getLogger(RedisStorage.class);
     private static final Settings SETTINGS = new Settings("org.rmqtt.session.storage");
@@ -42,7 +51,7 @@ public final class RedisStorage {
         // not from the broker: what it has left to say when it goes is said to this component
         Dictionary<String, Object> ofNode =
                 configurations.getConfiguration("org.rmqtt.node", "?").getProperties();
-        node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
+        node = ofNode == null ? "1" : Objects.toString(ofNode.get("id"), "1").strip();
         place = place(properties);
         minReplicas = minReplicas(properties);
         RedisStore.User user = RedisPlace.user(Host.dataDirectory(context), node);
