@@ -61,6 +61,7 @@
     <felix.inventory.version>2.0.0</felix.inventory.version>
     <felix.http.jetty12.version>2.0.8</felix.http.jetty12.version>
     <felix.http.servlet-api.version>6.1.0</felix.http.servlet-api.version>
+    <felix.http.wrappers.version>6.1.0</felix.http.wrappers.version>
     <felix.gogo.runtime.version>1.1.6</felix.gogo.runtime.version>
     <felix.gogo.command.version>1.1.2</felix.gogo.command.version>
     <felix.healthcheck.api.version>2.0.4</felix.healthcheck.api.version>
