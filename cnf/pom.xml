@@ -76,6 +76,7 @@
     <osgi.framework.version>1.10.0</osgi.framework.version>
     <osgi.component.version>1.5.1</osgi.component.version>
     <osgi.metatype.annotations.version>1.4.1</osgi.metatype.annotations.version>
+    <tomcat.servlet-api.version>11.0.13</tomcat.servlet-api.version>
     <osgi.condition.version>1.0.0</osgi.condition.version>
     <osgi.cm.version>1.6.1</osgi.cm.version>
     <osgi.log.version>1.5.0</osgi.log.version>

@@ -71,6 +71,8 @@
 
     <!-- for other containers, and no bundles of the server -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.container</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.http.javax</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>org.apache.tomcat</groupId><artifactId>tomcat-servlet-api</artifactId><version>${tomcat.servlet-api.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
 
     <!-- programs that this build runs -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.packaging</artifactId><version>${project.version}</version><scope>test</scope></dependency>
@@ -212,7 +214,7 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/containers</outputDirectory>
-              <includeArtifactIds>org.rmqtt.container,org.osgi.service.condition,org.apache.felix.framework,slf4j-api,logback-classic,logback-core</includeArtifactIds>
+              <includeArtifactIds>org.rmqtt.container,org.rmqtt.http.javax,tomcat-servlet-api,org.osgi.service.condition,org.apache.felix.framework,slf4j-api,logback-classic,logback-core</includeArtifactIds>
             </configuration>
           </execution>
         </executions>

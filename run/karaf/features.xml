@@ -73,11 +73,6 @@
     <bundle start-level="78">org.rmqtt.acl</bundle>
     <bundle start-level="78">org.rmqtt.ban</bundle>
     <bundle start-level="79">org.rmqtt.transport</bundle>
-
-    <!-- The bundles register these services in code, so no manifest has them. -->
-    <capability>
-      osgi.service;effective:=active;objectClass:List&lt;String&gt;="org.rmqtt.api.cluster.StateMachine,org.rmqtt.api.broker.PluginRegistry,org.rmqtt.api.config.ScopeLog,org.rmqtt.api.config.SettingsLog,org.rmqtt.api.cluster.Broadcast,org.rmqtt.runtime.plugin.ConfiguredPlugins"
-    </capability>
   </feature>
 
   <feature name="rmqtt-linux-x86_64" version="@version@" description="Native libraries for epoll, BoringSSL, QUIC and Unix sockets">
@@ -119,12 +114,26 @@
     <bundle>org.rmqtt.cluster.broadcast</bundle>
   </feature>
 
-  <feature name="rmqtt-http" version="@version@" description="The HTTP API and the dashboard">
+  <feature name="rmqtt-http-api" version="@version@" hidden="true" description="The HTTP API and the dashboard, without a server">
     <feature version="@version@">rmqtt-libraries</feature>
     <config name="org.rmqtt.http.api">
       # Without http_bearer_token or an account, the API accepts only local requests.
       http_request_log = false
     </config>
+    <bundle>org.rmqtt.http.api</bundle>
+    <bundle>org.rmqtt.dashboard</bundle>
+  </feature>
+
+  <feature name="rmqtt-http-pax-web" version="@version@" description="The HTTP API and the dashboard, on Karaf's HTTP service">
+    <feature version="@version@">rmqtt-http-api</feature>
+    <feature>pax-web-http-whiteboard</feature>
+    <!-- Felix's servlet API also exports javax.servlet, so Karaf would restart Pax Web for it. -->
+    <bundle start-level="30">org.apache.tomcat-servlet-api</bundle>
+    <bundle>org.rmqtt.http.javax</bundle>
+  </feature>
+
+  <feature name="rmqtt-http" version="@version@" description="The HTTP API and the dashboard, with an HTTP service">
+    <feature version="@version@">rmqtt-http-api</feature>
     <config name="org.apache.felix.http">
       org.apache.felix.http.host = 127.0.0.1
       org.osgi.service.http.port = 6060
@@ -133,8 +142,6 @@
     </config>
     <bundle start-level="30">org.apache.felix.http.servlet-api</bundle>
     <bundle start-level="30">org.apache.felix.http.jetty12</bundle>
-    <bundle>org.rmqtt.http.api</bundle>
-    <bundle>org.rmqtt.dashboard</bundle>
   </feature>
 
   <feature name="rmqtt-auth" version="@version@" description="Password file, HTTP, JSON Web Tokens, tenants and flapping">
@@ -210,7 +217,7 @@
   </feature>
 
   <feature name="rmqtt-oidc" version="@version@" description="Single sign-on for operators">
-    <feature version="@version@">rmqtt-http</feature>
+    <feature version="@version@">rmqtt</feature>
     <bundle>org.rmqtt.oidc</bundle>
   </feature>
 </features>
