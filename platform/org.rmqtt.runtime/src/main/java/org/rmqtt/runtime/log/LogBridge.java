@@ -1,5 +1,7 @@
 package org.rmqtt.runtime.log;
 
+import ch.qos.logback.classic.LoggerContext;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -7,6 +9,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.log.LogEntry;
 import org.osgi.service.log.LogListener;
 import org.osgi.service.log.LogReaderService;
+import org.rmqtt.api.host.Host;
+import org.rmqtt.support.log.LibraryLevels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +23,13 @@ public final class LogBridge implements LogListener {
 
     /** Listens from now on. */
     @Activate
-    public LogBridge(@Reference LogReaderService reader) {
+    public LogBridge(BundleContext context, @Reference LogReaderService reader) {
+        // under bnd, Logback starts with every logger at DEBUG
+        if (!Host.isRmqttd(context)
+                && System.getProperty("logback.configurationFile") == null
+                && LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
+            LibraryLevels.apply(logback);
+        }
         this.reader = reader;
         reader.addLogListener(this);
     }

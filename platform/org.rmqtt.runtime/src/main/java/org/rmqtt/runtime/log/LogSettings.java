@@ -30,7 +30,6 @@ import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.host.Host;
-import org.rmqtt.support.log.LibraryLevels;
 import org.rmqtt.support.log.LineLayout;
 import org.slf4j.LoggerFactory;
 
@@ -133,9 +132,6 @@ public final class LogSettings implements Runnable {
     @Activate
     public LogSettings(BundleContext context, Map<String, Object> properties) {
         this.context = context;
-        if (!Host.isRmqttd(context) && System.getProperty("logback.configurationFile") == null) {
-            LibraryLevels.apply((LoggerContext) LoggerFactory.getILoggerFactory());
-        }
         take(properties, org.slf4j.event.Level.DEBUG);
     }
 
