@@ -35,6 +35,7 @@ import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.core.client.BusyCheck;
+import org.rmqtt.core.cluster.Finalizer;
 import org.rmqtt.core.cluster.ReplicatedScopes;
 import org.rmqtt.core.cluster.ReplicatedSettings;
 import org.rmqtt.core.env.ClusterClock;
@@ -94,7 +95,7 @@ public final class BrokerComponent {
                         + " then it can be rolled back. Downtime does not count."
                         + " A change restarts the count, and leaves at least an hour.")
         @Takes(value = Takes.Form.DURATION, from = "0s", to = "3650d")
-        String finalize__after() default "24h";
+        String finalize__after() default Finalizer.DEFAULT_DELAY;
 
         /** When a disk counts as slow. */
         @AttributeDefinition(

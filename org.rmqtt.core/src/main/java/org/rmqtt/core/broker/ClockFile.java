@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jetbrains.annotations.Nullable;
@@ -72,6 +73,11 @@ final class ClockFile {
     /** Completes when the checkpoints until now are written, or have failed. */
     CompletableFuture<Void> flush() {
         return CompletableFuture.runAsync(() -> {}, writer);
+    }
+
+    /** The thread that writes this file. {@link #close} also waits for other tasks on it. */
+    Executor writer() {
+        return writer;
     }
 
     private void writePending() {

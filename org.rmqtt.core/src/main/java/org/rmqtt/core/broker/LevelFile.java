@@ -28,7 +28,7 @@ final class LevelFile implements LevelStore {
 
     private final Path file;
     private final Executor writer;
-    private volatile int level = BrokerState.LEVEL;
+    private volatile int level;
     private volatile Countdown countdown = Countdown.NOT_STARTED;
 
     /** When this build first started. Only earlier releases use it, and they cannot read the file without it. */
@@ -36,6 +36,12 @@ final class LevelFile implements LevelStore {
 
     /** Reads the file, or creates it in the background. {@code writer} has one thread. */
     LevelFile(Path dataDir, Executor writer, long nowMillis) {
+        this(dataDir, writer, nowMillis, BrokerState.LEVEL);
+    }
+
+    /** The same without a launcher: the caller knows which level a missing file stands for. */
+    LevelFile(Path dataDir, Executor writer, long nowMillis, int levelWithoutFile) {
+        this.level = levelWithoutFile;
         this.file = dataDir.resolve("level");
         this.writer = writer;
         this.sinceMillis = nowMillis;
@@ -43,7 +49,7 @@ final class LevelFile implements LevelStore {
             read();
             return;
         } catch (NoSuchFileException e) {
-            LOG.debug("New installation: {} does not exist", file);
+            LOG.debug("{} does not exist; starting at level {}", file, level);
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
                     "Replacing {}, which cannot be read ({}); the last update counts as not finalized",

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.event.BrokerListener;
@@ -15,6 +18,7 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.cluster.Finalizer;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.ProcessLoad;
@@ -22,6 +26,7 @@ import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.plugin.EventsHolder;
 import org.rmqtt.core.plugin.HooksHolder;
 import org.rmqtt.core.plugin.LoopWatchdog;
+import org.rmqtt.state.BrokerState;
 
 /** The core without the framework, for a program that has the broker as a library. */
 public final class PlainBroker implements AutoCloseable {
@@ -32,8 +37,10 @@ public final class PlainBroker implements AutoCloseable {
     private final NettyLoops loops;
     private final Broker broker;
     private final ExecutorService watchdog;
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private Journal journal;
     private ClockFile clockFile;
+    private LevelFile levelFile;
 
     /** A node that takes no clients before {@link #begin}. */
     public PlainBroker(int loopCount, TopicIndexes indexes) {
@@ -81,20 +88,34 @@ public final class PlainBroker implements AutoCloseable {
         journal = storage;
     }
 
-    /** The same, and continues the broker's time from a directory that the journal locks, unless another broker is using the clock. */
-    public void recover(Journal storage, Path directory) throws IOException {
+    /**
+     * Reads the level and the broker time from a directory, before anything is recovered. The time is not restored while another broker
+     * uses the clock. Nothing is written before {@link #begin}, when the storage has created and locked its directory.
+     */
+    public void restoreClock(Path directory) {
+        String[] files = directory.toFile().list();
+        // earlier releases wrote no level file
+        int levelWithoutFile = files == null || files.length == 0 ? BrokerState.LEVEL : BrokerState.ROLLBACK_LEVEL;
         clockFile = new ClockFile(directory, clock);
-        if (RUNNING.isEmpty()) {
+        Executor writer = task -> {
+            var unused = begun.thenRunAsync(task, clockFile.writer());
+        };
+        levelFile = new LevelFile(directory, writer, clock.systemMillis(), levelWithoutFile);
+        if (RUNNING.isEmpty() && levelFile.hasClockOffset()) {
             clockFile.read().ifPresent(clock::restore);
         }
         RUNNING.add(this);
-        recover(storage);
-        broker.persistClockTo(clockFile::persist);
     }
 
     /** Subscribes the feeds that are open, and returns the entry point for connections. */
     public ConnectionGate begin() {
         RUNNING.add(this);
+        if (clockFile != null) {
+            begun.complete(null);
+            broker.cluster().finalizer().setDelay(ConfigValues.parseDuration(Finalizer.DEFAULT_DELAY));
+            broker.cluster().finalizer().start(levelFile);
+            broker.persistClockTo(clockFile::persist);
+        }
         broker.feeds().begin();
         return broker.gate();
     }

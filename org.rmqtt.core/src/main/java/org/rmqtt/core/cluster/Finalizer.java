@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * Nothing of this is in the shared state, which the previous release must still read. Thread-safe.
  */
 public final class Finalizer implements AlarmSource {
+    /** The default of {@code node.finalize_after}. */
+    public static final String DEFAULT_DELAY = "24h";
+
     private static final Logger LOG = LoggerFactory.getLogger(Finalizer.class);
     private static final long TICK_MILLIS = 1000;
 

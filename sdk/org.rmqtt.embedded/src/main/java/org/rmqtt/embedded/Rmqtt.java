@@ -165,7 +165,10 @@ public final class Rmqtt implements AutoCloseable {
         try {
             wanted.plugins.forEach(broker::add);
             if (journal != null) {
-                broker.recover(journal, folder);
+                broker.restoreClock(folder);
+                broker.recover(journal);
+            } else if (pluginHost != null && wanted.dataDirectory != null) {
+                broker.restoreClock(wanted.dataDirectory);
             }
             if (pluginHost != null) {
                 pluginHost.start(broker.services(), wanted.shipped, wanted.dataDirectory);

@@ -159,6 +159,8 @@ class ShippedPluginsIT {
             publisher.publish("stored", "2");
             assertThatThrownBy(builder::start).hasMessageContainingAll("failed to start", "is in use");
         }
+        assertThat(directory.resolve("level")).content().startsWith("level=8\n");
+        assertThat(directory.resolve("clock")).exists();
         try (Rmqtt broker = builder.start();
                 Paho early = new Paho(broker, "early");
                 Paho late = new Paho(broker, "late")) {
