@@ -3,6 +3,7 @@ package org.rmqtt.api.config;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** The configuration of this node. {@link ClusterConfig} changes that of all nodes. Thread-safe. */
@@ -68,6 +69,20 @@ public interface NodeConfig {
     /** The values of {@code listener.defaults}, by key, which each listener inherits unless it sets its own. Secrets are not masked. */
     default Map<String, Object> listenerDefaults() {
         return Map.of();
+    }
+
+    /**
+     * Validates properties that are about to be written to Config Admin directly, as a form does. It changes nothing, and accepts any
+     * properties for a PID that is not the broker's. Blocks.
+     *
+     * @param pid the PID, or the factory PID for a new configuration
+     * @param before the properties that Config Admin has now
+     * @return the keys of {@code after} that differ from {@code before}, or from their default if they were not set
+     * @throws IllegalArgumentException if the broker would reject the update; the message says why, and has no secret
+     */
+    default Set<String> checkUpdate(String pid, Map<String, Object> before, Map<String, Object> after)
+            throws IOException {
+        throw new UnsupportedOperationException();
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
+import org.owasp.encoder.Encode;
 
 /** Holds back the body of a response, so that its text can be rewritten, also inside a ZIP archive. */
 final class BufferedResponse extends HttpServletResponseWrapper {
@@ -80,6 +81,18 @@ final class BufferedResponse extends HttpServletResponseWrapper {
                 throw new IllegalStateException("the request is not asynchronous");
             }
         };
+    }
+
+    /** The console's script shows the body of a rejected form in a dialog, as HTML. So it gets the reason instead of Jetty's error page. */
+    @Override
+    public void sendError(int status, String message) throws IOException {
+        if (status != SC_BAD_REQUEST) {
+            super.sendError(status, message);
+            return;
+        }
+        setStatus(status);
+        setContentType("text/html;charset=UTF-8");
+        writer.print("<span style=\"white-space: pre-wrap\">" + Encode.forHtmlContent(message) + "</span>");
     }
 
     /** Ignored, because the length changes. */

@@ -8,16 +8,10 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Collections;
-import java.util.Dictionary;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import org.apache.felix.webconsole.spi.ConfigurationHandler;
-import org.apache.felix.webconsole.spi.ValidationException;
-import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -27,17 +21,17 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 
 /**
- * Hides secrets on the console's pages of configurations, components, services and status, and restores them when a form is saved.
+ * Hides secrets on the console's pages of configurations, components, services and status. {@link ConfigurationForms} restores them.
  * Felix itself hides only attributes of the Metatype {@code PASSWORD}, and only on some pages.
  */
 @Component(
         name = "org.rmqtt.console.secrets",
-        service = {Filter.class, ConfigurationHandler.class},
+        service = Filter.class,
         property = {
             "osgi.http.whiteboard.context.select=(osgi.http.whiteboard.context.name=org.apache.felix.webconsole)",
             "osgi.http.whiteboard.filter.pattern=/*"
         })
-public final class SecretFilter implements Filter, ConfigurationHandler {
+public final class SecretFilter implements Filter {
     private static final Pattern SHOWS_PROPERTIES =
             Pattern.compile("/+(config|components|services|status-(?!rmqtt-)).*");
 
@@ -59,14 +53,14 @@ public final class SecretFilter implements Filter, ConfigurationHandler {
         }
         // before and after, because a secret may change while the page is rendered
         SecretRedactor redactor = new SecretRedactor();
-        configurations().forEach(properties -> properties.forEach(redactor::add));
+        configurations(admin).forEach(properties -> properties.forEach(redactor::add));
         BufferedResponse buffered = new BufferedResponse((HttpServletResponse) response);
         chain.doFilter(request, buffered);
-        configurations().forEach(properties -> properties.forEach(redactor::add));
+        configurations(admin).forEach(properties -> properties.forEach(redactor::add));
         buffered.send(redactor::redact);
     }
 
-    private List<Map<String, Object>> configurations() throws IOException {
+    static List<Map<String, Object>> configurations(ConfigurationAdmin admin) throws IOException {
         try {
             return List.of(Objects.requireNonNullElse(admin.listConfigurations(null), new Configuration[0])).stream()
                     .map(Configuration::getProperties)
@@ -77,36 +71,4 @@ public final class SecretFilter implements Filter, ConfigurationHandler {
             throw new IllegalStateException(e);
         }
     }
-
-    @Override
-    public void updateConfiguration(String factoryPid, String pid, Dictionary<String, Object> properties)
-            throws ValidationException, IOException {
-        Map<String, Object> before = new HashMap<>();
-        configurations().stream()
-                .filter(each -> Objects.equals(each.get(Constants.SERVICE_PID), pid))
-                .forEach(before::putAll);
-        for (String key : Collections.list(properties.keys())) {
-            List<String> items = SecretRedactor.items(properties.get(key)).toList();
-            Object old = before.get(key);
-            if (old != null && SecretRedactor.isSecret(key, old) && items.contains(SecretRedactor.HIDDEN)) {
-                if (items.size() > 1) {
-                    throw new ValidationException(
-                            key + " is hidden because it contains a secret; replace all of its items, or none");
-                }
-                properties.put(key, old);
-            }
-        }
-    }
-
-    /** Always allowed. */
-    @Override
-    public void createConfiguration(String pid) {}
-
-    /** Always allowed. */
-    @Override
-    public void createFactoryConfiguration(String factoryPid, String name) {}
-
-    /** Always allowed. */
-    @Override
-    public void deleteConfiguration(String factoryPid, String pid) {}
 }

@@ -7,6 +7,7 @@ import static org.rmqtt.test.support.Await.until;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.http.HttpResponse;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
@@ -183,6 +186,61 @@ class ConfigIT {
             two.send(0x10, RawClient.connectBody5("two", true));
             two.expectConnAck(0x97);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    org.rmqtt.cluster.raft | worker_threads | many | worker_threads = many
+                    org.rmqtt.retainer | max_retained_messages | <b>ü | max_retained_messages = &lt;b&gt;ü
+                    org.rmqtt.mqtt | max_sessions | -1 | max_sessions = -1
+                    org.rmqtt.session.storage | storage.redis.url | ftp://u:hush@127.0.0.1 | storage.redis.url
+                    org.rmqtt.transport.listener~tcp.external | addr | 127.0.0.1:HTTP | failed to bind
+                    org.rmqtt.transport.listener~tcp.external | kind | ws | kind is read-only
+                    """)
+    void theConsoleShowsWhyItRejectsAForm(String pid, String key, String value, String reason) throws Exception {
+        String before = Files.readString(broker.config());
+
+        HttpResponse<String> response =
+                Console.of(broker).configure(pid, key, value.replace("HTTP", String.valueOf(broker.httpPort())));
+
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("Not saved: ", reason).doesNotContain("<b>", "<html", "hush");
+        assertThat(broker.config()).hasContent(before);
+    }
+
+    @Test
+    void theConsoleValidatesTheFormOfANewListener() throws Exception {
+        Map<String, String> form = Map.of(
+                "apply", "true",
+                "pid", "__Temporary PID replaced by real PID upon save__",
+                "factoryPid", "org.rmqtt.transport.listener",
+                "propertylist", "max_inflight",
+                "max_inflight", "many");
+
+        assertThat(Console.of(broker).post("/configMgr/new", form).body()).contains("Not saved: max_inflight = many");
+    }
+
+    @Test
+    void theEmptyListsAndHiddenDefaultsOfAFormAreNoChanges() throws Exception {
+        Console console = Console.of(broker);
+        int mark = broker.mark();
+
+        console.post(
+                "/configMgr/org.rmqtt.transport.listener~tcp.external",
+                Map.of(
+                        "apply", "update",
+                        "propertylist", "trusted_proxies,max_inflight",
+                        "trusted_proxies", "",
+                        "max_inflight", "9"));
+
+        broker.awaitLine(mark, line -> line.contains("max_inflight = 9 at run time; persisted"));
+        broker.awaitLine(mark, line -> line.contains("Listener tcp.external reconfigured"));
+        assertThat(console.configure("org.rmqtt.message.storage", "storage.redis.url", "***")
+                        .statusCode())
+                .isLessThan(400);
     }
 
     @Test

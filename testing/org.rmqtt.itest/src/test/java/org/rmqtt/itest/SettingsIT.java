@@ -80,9 +80,10 @@ class SettingsIT {
 
     @Test
     void aWrongValueOfTheConsoleDoesNotSpoilTheNextStart() throws Exception {
-        Console.of(broker).configure("org.rmqtt.transport.listener~tcp.external", "max_packet_size", "10");
-
-        broker.awaitLine(line -> line.contains("rejected; restoring its previous values: max_packet_size = 10"));
+        assertThat(Console.of(broker)
+                        .configure("org.rmqtt.transport.listener~tcp.external", "max_packet_size", "10")
+                        .body())
+                .contains("Not saved: max_packet_size = 10");
         assertThat(Files.readString(directory.resolve("config/rmqtt.toml")))
                 .contains("listener.tcp.external.max_packet_size = \"0M\"");
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -358,8 +359,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
             Map<String, Object> changes = event.getType() != ConfigurationEvent.CM_DELETED
                     ? installer.foreignChanges(pid)
                     : pid.contains("~") && !isIntact ? Map.of("enable", false) : Map.of();
-            if (event.getFactoryPid() != null
-                    && !pid.matches(".*~(" + String.join("|", Catalog.LISTENER_KINDS) + ")\\..+")) {
+            if (event.getFactoryPid() != null && !isNamedListener(pid)) {
                 LOG.warn(
                         "The configuration {} is not persisted: define a listener in rmqtt.toml to make it permanent",
                         pid);
@@ -371,6 +371,31 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         } catch (IOException | RuntimeException e) {
             LOG.error("Failed to process a change of {} in Config Admin: {}", pid, e.toString());
         }
+    }
+
+    private static boolean isNamedListener(String pid) {
+        return pid.matches(".*~(" + String.join("|", Catalog.LISTENER_KINDS) + ")\\..+");
+    }
+
+    @Override
+    public Set<String> checkUpdate(String pid, Map<String, Object> before, Map<String, Object> after)
+            throws IOException {
+        Map<String, Object> changes = installer.differences(pid, before, after);
+        if (pid.startsWith(Catalog.LISTENER_PID) && !isNamedListener(pid)) {
+            // it will not be persisted, so only its component reads it
+            catalog.listener().component().read(after).usable();
+        } else if (!changes.isEmpty() && catalog.pluginOf(pid).isPresent()) {
+            for (String key : changes.keySet()) {
+                if (Catalog.isDerived(pid, key)) {
+                    throw new IllegalArgumentException(key + " is read-only");
+                }
+            }
+            check(pid, changes);
+            if (isNamedListener(pid)) {
+                ListenerChange.check(pid.substring(pid.indexOf('~') + 1), before, changes, listenerDefaults());
+            }
+        }
+        return changes.keySet();
     }
 
     private void persistOrRestore(String pid, Map<String, Object> changes) throws IOException {

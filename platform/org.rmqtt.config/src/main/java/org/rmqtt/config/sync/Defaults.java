@@ -59,7 +59,8 @@ final class Defaults {
             if (attribute.getID().equals(property)) {
                 String[] values = attribute.getDefaultValue();
                 if (attribute.getCardinality() != 0) {
-                    return values == null ? new String[0] : values;
+                    // Metatype describes an empty list as one empty item
+                    return values == null || List.of(values).equals(List.of("")) ? new String[0] : values;
                 }
                 return values == null || values.length == 0 ? "" : values[0];
             }

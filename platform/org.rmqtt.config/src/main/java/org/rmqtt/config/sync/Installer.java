@@ -8,6 +8,7 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.config.key.Catalog;
@@ -86,19 +87,21 @@ final class Installer {
     }
 
     private Map<String, Object> differences(String pid, Map<String, Object> known) throws IOException {
-        Map<String, Object> changes = new LinkedHashMap<>();
         Dictionary<String, Object> now = configuration(pid).getProperties();
-        if (now == null) {
-            return changes;
-        }
-        for (var names = now.keys(); names.hasMoreElements(); ) {
-            String name = names.nextElement();
-            boolean ours = name.equals("service.pid") || name.equals("service.factoryPid") || name.startsWith("felix.");
-            Object before = known.containsKey(name) ? known.get(name) : defaults.of(pid, name);
-            if (!ours && !equal(now.get(name), before)) {
-                changes.put(name, now.get(name));
+        Map<String, Object> changes = differences(pid, known, now == null ? Map.of() : FrameworkUtil.asMap(now));
+        changes.keySet().removeIf(name -> name.startsWith("felix."));
+        return changes;
+    }
+
+    /** The entries of {@code now} that differ from the known ones, or else from their defaults; any thread. */
+    Map<String, Object> differences(String pid, Map<String, Object> known, Map<String, Object> now) {
+        Map<String, Object> changes = new LinkedHashMap<>();
+        now.forEach((name, value) -> {
+            boolean ours = name.equals("service.pid") || name.equals("service.factoryPid");
+            if (!ours && !equal(value, known.containsKey(name) ? known.get(name) : defaults.of(pid, name))) {
+                changes.put(name, value);
             }
-        }
+        });
         return changes;
     }
 

@@ -147,8 +147,7 @@ class ThirdPartySettingsIT {
             broker.awaitLine(line -> line.contains("zones.0.radius = 7 at run time; persisted in"));
 
             Console console = Console.of(broker);
-            console.configure(PID, "max_radius", "101");
-            broker.awaitLine(line -> line.contains("rejected; restoring its previous values: max_radius = 101"));
+            assertThat(console.configure(PID, "max_radius", "101").body()).contains("Not saved: max_radius = 101");
             api.await(CONFIG, answer -> !answer.text().contains("max_radius"));
             console.configure(PID, "max_radius", "80");
             broker.awaitLine(line -> line.contains("max_radius = 80 at run time; persisted in"));
