@@ -43,8 +43,11 @@ import org.slf4j.LoggerFactory;
 @Component(
         name = "org.rmqtt.console",
         property = "webconsole.security.provider.id=org.rmqtt.console",
-        // the console stays closed while ambiguous paths are not rejected
-        reference = @Reference(name = "paths", service = PathFilter.class))
+        // the console stays closed while ambiguous paths are not rejected, or saved forms not audited
+        reference = {
+            @Reference(name = "paths", service = PathFilter.class),
+            @Reference(name = "forms", service = ConfigurationForms.class)
+        })
 @Designate(ocd = ConsoleSecurity.Config.class)
 public final class ConsoleSecurity implements SecurityProvider {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleSecurity.class);
@@ -142,8 +145,12 @@ public final class ConsoleSecurity implements SecurityProvider {
             return null;
         }
         request.setAttribute(AUTHOR, name + " (console)");
-        if (isChange) {
-            audit(request, name);
+        if (isChange && ConfigurationForms.isSave(request)) {
+            // the changed keys are known only when Felix has parsed the form
+            ConfigurationForms.Auditor auditor = about -> audit(request, name, about);
+            request.setAttribute(ConfigurationForms.AUDITOR, auditor);
+        } else if (isChange) {
+            audit(request, name, action(request));
         }
         return name;
     }
@@ -216,13 +223,17 @@ public final class ConsoleSecurity implements SecurityProvider {
         }
     }
 
-    /** Names the action and the keys of a form, never their values. */
-    private void audit(HttpServletRequest request, String who) {
+    /** The action of a request, without the values of its form. */
+    private static String action(HttpServletRequest request) {
         boolean isForm = String.valueOf(request.getContentType()).startsWith("application/x-www-form-urlencoded");
-        String about = Stream.of("action", "propertylist", "delete")
+        return Stream.of("action", "delete")
                 .filter(name -> isForm && request.getParameter(name) != null)
-                .map(name -> name + "=" + request.getParameter(name).replaceAll("\\p{Cntrl}", "?"))
+                .map(name -> name + "=" + request.getParameter(name))
                 .collect(Collectors.joining(" "));
+    }
+
+    private void audit(HttpServletRequest request, String who, String details) {
+        String about = details.replaceAll("\\p{Cntrl}", "?");
         String what = request.getMethod() + " " + request.getRequestURI();
         AUDIT.info("{} from {}: {} by {}", what, request.getRemoteAddr(), about, who);
         Optional.ofNullable(auditLog)

@@ -202,6 +202,7 @@ class ConfigIT {
                     """)
     void theConsoleShowsWhyItRejectsAForm(String pid, String key, String value, String reason) throws Exception {
         String before = Files.readString(broker.config());
+        int mark = broker.mark();
 
         HttpResponse<String> response =
                 Console.of(broker).configure(pid, key, value.replace("HTTP", String.valueOf(broker.httpPort())));
@@ -209,6 +210,7 @@ class ConfigIT {
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.body()).contains("Not saved: ", reason).doesNotContain("<b>", "<html", "hush");
         assertThat(broker.config()).hasContent(before);
+        broker.awaitLine(mark, line -> line.endsWith("pid=" + pid + " rejected by admin"));
     }
 
     @Test
@@ -236,6 +238,7 @@ class ConfigIT {
                         "trusted_proxies", "",
                         "max_inflight", "9"));
 
+        broker.awaitLine(mark, line -> line.endsWith("tcp.external changed=max_inflight by admin"));
         broker.awaitLine(mark, line -> line.contains("max_inflight = 9 at run time; persisted"));
         broker.awaitLine(mark, line -> line.contains("Listener tcp.external reconfigured"));
         assertThat(console.configure("org.rmqtt.message.storage", "storage.redis.url", "***")

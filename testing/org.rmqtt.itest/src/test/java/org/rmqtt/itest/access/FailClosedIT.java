@@ -158,10 +158,15 @@ class FailClosedIT {
             awaitAlarm(api, "rmqtt-acl is stopped", false);
             assertThat(api.get("/health/ready").status()).isEqualTo(200);
 
+            console.post(
+                    "/configMgr/org.rmqtt.console",
+                    Map.of("apply", "true", "propertylist", "user,password", "user", "admin", "password", "hush"));
+
             JsonArray changes = api.get("/audit").object().getAsJsonArray("items");
-            assertThat(changes).hasSize(3);
+            assertThat(changes).hasSize(4);
             assertThat(changes.toString())
                     .contains("admin (console)", "action=stop", "start rmqtt-acl", "publish")
+                    .contains("\"pid=org.rmqtt.console changed=password\"")
                     .doesNotContain("hush");
         }
     }

@@ -235,6 +235,7 @@ class SecretsIT {
                         () -> Files.readString(file),
                         text -> text.contains("priority = 11")))
                 .matches(Markers::isIn);
+        broker.awaitLine(line -> line.endsWith("pid=org.rmqtt.acl changed=priority by admin"));
     }
 
     @Test
