@@ -7,6 +7,7 @@ import signal
 import subprocess
 import threading
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -17,6 +18,14 @@ FAILED_TEST = re.compile(r"\[ERROR] \S.* -- Time elapsed: .* <<< (FAILURE|ERROR)
 # Maven's errors, without what tests log to standard error and without the advice on Maven's options.
 MAVEN_ERROR = re.compile(r"\[ERROR] (?!\s*$|\d|\[Help|-> \[Help|To see the full|Re-run Maven|For more information|After correcting|  mvn )")
 MAX_ERROR_LINES = 60
+
+LOWEST_PRIORITY = 19
+
+
+def set_session_priority(leader: int, nice: int) -> None:
+    """With autogroup scheduling, Linux divides the CPU among sessions, whatever the priority of their threads: see sched(7)."""
+    with contextlib.suppress(OSError):
+        Path(f"/proc/{leader}/autogroup").write_text(str(nice))
 
 
 @dataclass(frozen=True)
@@ -35,6 +44,8 @@ class Runner:
         self._origin = time.monotonic()
         self._lock = threading.Lock()
         self._running: set[int] = set()
+        self._idle_sessions: set[int] = set()
+        self._background: threading.Thread | None = None
         self._is_stopped = False
         self._timer = threading.Timer(timeout_seconds, self._time_out)
 
@@ -57,6 +68,19 @@ class Runner:
             thread.start()
         for thread in threads:
             thread.join()
+
+    @contextlib.contextmanager
+    def in_background(self, lane: list[Job]) -> Iterator[None]:
+        """During the with block, the lane gets only the CPU time that other jobs leave idle. The end of the block waits for the lane."""
+        thread = self._background = threading.Thread(target=self._run_lane, args=[lane], daemon=True)
+        thread.start()
+        yield
+        # From now on, other programs on the machine must not starve it.
+        with self._lock:
+            self._background = None
+            for session in self._idle_sessions:
+                set_session_priority(session, 0)
+        thread.join()
 
     def _report(self, text: str) -> None:
         print(f"[{self.elapsed():>5}] {text}\n", end="", flush=True)
@@ -91,8 +115,13 @@ class Runner:
             if self._is_stopped:
                 return ["It was not started\n"]
             options = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "encoding": "utf-8", "errors": "replace"}
-            process = subprocess.Popen(job.command, stdin=subprocess.DEVNULL, start_new_session=True, **options)
+            is_idle = threading.current_thread() is self._background
+            command = ["chrt", "--idle", "0", *job.command] if is_idle else job.command
+            process = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True, **options)
             self._running.add(process.pid)
+            if is_idle:
+                self._idle_sessions.add(process.pid)
+                set_session_priority(process.pid, LOWEST_PRIORITY)
         errors: list[str] = []
         last_lines: collections.deque[str] = collections.deque(maxlen=MAX_ERROR_LINES)
         # With --fail-never, Maven's exit code is 0 after a failure too.
@@ -108,6 +137,7 @@ class Runner:
                     errors.append(line)
         with self._lock:
             self._running.remove(process.pid)
+            self._idle_sessions.discard(process.pid)
         if has_succeeded and process.returncode == 0:
             return None
         if self._is_stopped or not errors:

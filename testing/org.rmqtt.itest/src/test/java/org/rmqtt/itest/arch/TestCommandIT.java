@@ -14,11 +14,15 @@ import org.rmqtt.test.support.SourceTree;
 /** {@code .ci/test} in a small repository, whose Maven only records its arguments. The module {@code user} depends on {@code base}. */
 @Tag("long")
 class TestCommandIT {
-    /** Like Maven with {@code --fail-never}, it exits with 0 after a failure. The file {@code outcome} decides how the tests of base end. */
+    /**
+     * Like Maven with {@code --fail-never}, it exits with 0 after a failure. The file {@code outcome} decides how the tests of base end.
+     * Those of the simulator always fail.
+     */
     private static final String MAVEN =
             """
             #!/bin/sh
             echo "$*" >> ../calls
+            case $* in *'-pl testing/org.rmqtt.simulator '*) echo '[INFO] BUILD FAILURE'; exit ;; esac
             case $* in *base*surefire:test*) ;; *) echo '[INFO] BUILD SUCCESS'; exit ;; esac
             mkdir -p base/target/surefire-reports
             report() { echo "<testsuite><testcase classname='a.$1' name='t'>$2</testcase></testsuite>" > "base/target/surefire-reports/TEST-$1.xml"; }
@@ -76,8 +80,9 @@ class TestCommandIT {
         write("base/src/test/java/a/BadTest.java", "");
         write("mvnw", MAVEN);
         write(".ci/lint", "#!/bin/sh\necho lint \"$@\" >> ../calls\n");
+        write(".ci/costs", "#!/bin/sh\n");
         write(".gitignore", "target\n");
-        shell("cp \"$0/test\" \"$0\"/*.py .ci; chmod +x mvnw .ci/lint; git init -q; git add -A;"
+        shell("cp \"$0/test\" \"$0\"/*.py .ci; chmod +x mvnw .ci/*; git init -q; git add -A;"
                 + " git -c user.name=test -c user.email=test@example.org commit -qm first");
         write("base/Changed.java", "");
     }
@@ -100,6 +105,13 @@ class TestCommandIT {
         assertThat(test("pass", "--failed")).endsWith(" 0 failed\n");
         assertThat(calls()).contains("-Dtest=a.BadTest ").doesNotContain("GoodTest", "lint");
         assertThat(test("pass", "--failed")).isEqualTo("No test class has failed\n");
+    }
+
+    @Test
+    void theGateWaitsForItsBackgroundJobsAndReportsTheirFailures() throws Exception {
+        assertThat(test("pass", "--all")).contains("FAILED simulator tests").endsWith("\nexit 1\n");
+
+        assertThat(calls()).contains("\nlint\n", "spotless:check", "-Dit.test=**/*IT");
     }
 
     @Test
