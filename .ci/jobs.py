@@ -3,6 +3,7 @@ import collections
 import contextlib
 import os
 import re
+import shutil
 import signal
 import subprocess
 import threading
@@ -116,7 +117,7 @@ class Runner:
                 return ["It was not started\n"]
             options = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "encoding": "utf-8", "errors": "replace"}
             is_idle = threading.current_thread() is self._background
-            command = ["chrt", "--idle", "0", *job.command] if is_idle else job.command
+            command = ["chrt", "--idle", "0", *job.command] if is_idle and shutil.which("chrt") else job.command
             process = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True, **options)
             self._running.add(process.pid)
             if is_idle:
