@@ -30,6 +30,7 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.condition</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.dto</artifactId><version>1.1.1</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.test.support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

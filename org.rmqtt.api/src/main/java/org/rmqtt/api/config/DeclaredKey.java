@@ -107,7 +107,7 @@ public record DeclaredKey(
         return converted;
     }
 
-    /** The value in a component's property; null if it stands for the default. Some forms have a list for every key. */
+    /** The value in a component's property; null if it stands for the default. Some forms have a list for every key, and some files have none. */
     public Object written(Object property) {
         if (isList() && property instanceof String text && ListText.isList(text)) {
             return ListText.items(text);

@@ -40,6 +40,19 @@ class SettingsTest {
     }
 
     @Test
+    void aStringMayBeAListInTomlSyntax() {
+        assertThat(urls("[\"a b\", 'c,d' , \"e\\\"]\",]")).containsExactly("a b", "c,d", "e\"]");
+        assertThat(urls("[ [\"allow\", { user = \"a\", ip = \"]\" }], [\"deny\", \"all\"]]"))
+                .containsExactly("[\"allow\", { user = \"a\", ip = \"]\" }]", "[\"deny\", \"all\"]");
+        assertThat(urls("[]")).isEmpty();
+        assertThat(urls("[::1] [::2]")).containsExactly("[::1]", "[::2]");
+    }
+
+    private static String[] urls(String text) {
+        return SETTINGS.as(Config.class, Map.of("urls", text)).urls();
+    }
+
+    @Test
     void whatIsAbsentHasItsDefault() {
         Config config = SETTINGS.as(Config.class, Map.of());
 

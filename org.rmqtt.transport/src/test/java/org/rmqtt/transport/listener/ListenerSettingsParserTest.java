@@ -42,6 +42,17 @@ class ListenerSettingsParserTest {
     }
 
     @Test
+    void theNameSuppliesAMissingKind() {
+        String pid = "org.rmqtt.transport.listener~ws.external";
+
+        assertThat(ListenerSettingsParser.parse(pid, Map.of()).socket().kind()).isEqualTo(ListenerKind.WS);
+        assertThat(ListenerSettingsParser.parse(pid, Map.of("kind", "tcp"))
+                        .socket()
+                        .kind())
+                .isEqualTo(ListenerKind.TCP);
+    }
+
+    @Test
     void takesWhatTheFormOfTheConsoleSends() {
         Map<String, Object> shown = new HashMap<>();
         DeclaredKey.of(ListenerConfig.class).forEach(key -> shown.put(key.name(), key.absent()));
