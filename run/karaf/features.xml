@@ -24,7 +24,7 @@
     <config name="org.rmqtt.ban">
       # Bans are managed through the HTTP API.
     </config>
-    <config name="org.rmqtt.transport.listener~tcp.local">
+    <config name="org.rmqtt.transport.listener-tcp.local">
       addr = 127.0.0.1:1883
       allow_anonymous = true
       max_inflight = 64

@@ -93,9 +93,12 @@ public interface NodeConfig {
      */
     void deleteListener(String listener) throws IOException;
 
-    /** Whether a container starts a plug-in. It needs no entry in {@code plugins.default_startups} there. False under {@code rmqttd}. */
-    default boolean isStartedByContainer(String plugin) {
-        return false;
+    /**
+     * The properties of a PID as the broker understands them, given those in Config Admin. They differ only in a container, whose files
+     * have strings for all values, and where {@code default_startups} includes each plug-in that has a configuration.
+     */
+    default Map<String, Object> effective(String pid, Map<String, Object> stored) {
+        return stored;
     }
 
     /**

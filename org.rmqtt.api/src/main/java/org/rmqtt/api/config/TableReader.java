@@ -91,7 +91,9 @@ final class TableReader {
         }
         String expanded = VARIABLE.matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(System.getenv().getOrDefault(found.group(1), "")));
-        return expanded.isEmpty() ? null : expanded;
+        return expanded.isEmpty()
+                ? null
+                : key.isList() && ListText.isList(expanded) ? ListText.items(expanded) : expanded;
     }
 
     private void warnOfUnsetVariables(String path, String text) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
@@ -52,6 +53,9 @@ final class ListenerSettingsParser {
         String prefix = pid.substring(pid.indexOf('~') + 1).split("[^A-Za-z]", 2)[0];
         if (Stream.of(ListenerKind.values()).anyMatch(kind -> kind.name().equalsIgnoreCase(prefix))) {
             all.putIfAbsent("kind", prefix);
+        }
+        if (!all.containsKey("kind") && !Objects.toString(all.get("cert"), "").isBlank()) {
+            throw new IllegalArgumentException(pid + ": cert is set, but kind is not; set it to tls, wss or quic");
         }
         return all;
     }

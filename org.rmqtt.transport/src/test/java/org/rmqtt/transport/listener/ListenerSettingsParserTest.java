@@ -53,6 +53,14 @@ class ListenerSettingsParserTest {
     }
 
     @Test
+    void aCertificateWithoutAKindOpensNoPlainListener() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() ->
+                        ListenerSettingsParser.parse("org.rmqtt.transport.listener.7f19", Map.of("cert", "a.pem")))
+                .withMessageContaining("kind is not");
+    }
+
+    @Test
     void takesWhatTheFormOfTheConsoleSends() {
         Map<String, Object> shown = new HashMap<>();
         DeclaredKey.of(ListenerConfig.class).forEach(key -> shown.put(key.name(), key.absent()));

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -41,6 +42,11 @@ record Configurations(ConfigurationAdmin admin) {
         for (Configuration configuration : list("(service.pid=org.rmqtt.*)")) {
             try {
                 String pid = configuration.getPid();
+                if (pid.contains("~") && configuration.getFactoryPid() == null) {
+                    problems.add(pid + " is ignored, because it is no factory configuration; name its file "
+                            + pid.replace('~', '-') + ".cfg");
+                    continue;
+                }
                 Map<String, Object> values = new TreeMap<>(FrameworkUtil.asMap(propertiesOf(configuration)));
                 values.keySet().removeIf(Configurations::isOfContainer);
                 section(pid, catalog)
@@ -71,8 +77,12 @@ record Configurations(ConfigurationAdmin admin) {
         }
     }
 
-    /** A null value removes its key. The other properties stay as they were written, so the container can save them in its file. */
-    void update(String pid, Map<String, ?> changes) throws IOException {
+    /**
+     * A null value removes its key. The other properties stay as they were written, so the container can save them in its file.
+     *
+     * @param acceptsStrings whether the reader of the PID converts its values
+     */
+    void update(String pid, Map<String, ?> changes, boolean acceptsStrings) throws IOException {
         int tilde = pid.indexOf('~');
         Configuration configuration = tilde < 0
                 ? admin.getConfiguration(pid, "?")
@@ -82,10 +92,19 @@ record Configurations(ConfigurationAdmin admin) {
             if (value == null) {
                 properties.remove(key);
             } else {
-                properties.put(key, value);
+                properties.put(key, acceptsStrings ? text(value) : value);
             }
         });
         configuration.update(properties);
+    }
+
+    /** One typed value would make Karaf rewrite the whole file in a syntax that a later plain line invalidates. */
+    static String text(Object value) {
+        return value instanceof String[] items
+                ? Stream.of(items)
+                        .map(item -> '"' + item.replaceAll("[\"\\\\]", "\\\\$0") + '"')
+                        .collect(Collectors.joining(", ", "[", "]"))
+                : value.toString();
     }
 
     /** Returns false if there is none. */

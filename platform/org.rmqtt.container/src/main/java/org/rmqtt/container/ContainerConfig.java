@@ -122,10 +122,8 @@ public final class ContainerConfig
     }
 
     @Override
-    public boolean isStartedByContainer(String plugin) {
-        Map<String, Object> section = propertiesOf(Catalog.PLUGINS_PID);
-        return names(section, LISTED).contains(plugin)
-                && !names(section, DISABLED).contains(plugin);
+    public Map<String, Object> effective(String pid, Map<String, Object> stored) {
+        return Map.copyOf(properties().getOrDefault(pid, stored));
     }
 
     @Override
@@ -183,7 +181,8 @@ public final class ContainerConfig
         if (pid.equals(Catalog.PLUGINS_PID) && converted.containsKey(LISTED)) {
             separateConfigured(converted);
         }
-        configurations.update(pid, converted);
+        configurations.update(
+                pid, converted, Configurations.section(pid, catalog()).isPresent());
     }
 
     /** A plug-in that runs because of its configuration is not written to the list, and stops only if it is disabled. */

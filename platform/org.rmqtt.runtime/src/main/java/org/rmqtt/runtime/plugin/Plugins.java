@@ -298,7 +298,9 @@ final class Plugins implements PluginRegistry {
         int state = bundle.getState();
         boolean isIdle = names(bundle).size() > 1
                 ? !status.isOverdue() && !switches.isOn(name)
-                : status.cause() == Cause.NOT_REQUESTED && lifecycle.isUnconfigured(name);
+                : (status.cause() == Cause.NOT_REQUESTED
+                                || (status.state() == PluginStatus.State.WAITING && !switches.isOn(name)))
+                        && lifecycle.isUnconfigured(name);
         if (state == Bundle.ACTIVE && isIdle) {
             return new PluginView(name, version, State.STOPPED, "");
         }
@@ -515,7 +517,8 @@ final class Plugins implements PluginRegistry {
                                         : "")
                                 + "; available plug-ins: "
                                 + plugins().stream()
-                                        .filter(view -> view.state() != State.UNKNOWN)
+                                        .filter(view -> view.state() != State.UNKNOWN
+                                                && !view.name().equals(name))
                                         .map(PluginView::name)
                                         .collect(Collectors.joining(", "))
                                         .toLowerCase(Locale.ROOT),

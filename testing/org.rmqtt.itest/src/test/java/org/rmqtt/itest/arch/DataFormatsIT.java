@@ -31,6 +31,7 @@ class DataFormatsIT {
             "LinkRequest",
             "RestoreRequest",
             "ConfigFiles",
+            "RevocationFile",
             "ConfigStore",
             "HttpKeystore",
             "PluginProject",

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.http.HttpCalls;
@@ -40,6 +41,7 @@ record HookSettings(
         double retryMultiplier,
         String hmacSecret) {
     private static final Settings CHECK = new Settings("org.rmqtt.web.hook");
+    private static final DeclaredKey LIST = new DeclaredKey("", new ValueType.Texts(), null, "");
     private static final Pattern RULE = Pattern.compile("rule\\.([a-z_]+)\\.(\\d+)\\.(action|urls|topics)");
 
     /**
@@ -116,7 +118,7 @@ record HookSettings(
     }
 
     private static List<String> texts(Object value) {
-        if (value instanceof String[] texts) {
+        if (LIST.written(value) instanceof String[] texts) {
             return List.of(texts);
         }
         return value == null || value.toString().isEmpty() ? List.of() : List.of(value.toString());

@@ -108,7 +108,8 @@ public record ListenerEndpoints(
 
     private JsonObject values(String listener) {
         JsonObject values = new JsonObject();
-        new TreeMap<>(FrameworkUtil.asMap(find(listener).getProperties())).forEach((key, value) -> {
+        Map<String, Object> stored = FrameworkUtil.asMap(find(listener).getProperties());
+        new TreeMap<>(config.effective(FACTORY_PID + "~" + listener, stored)).forEach((key, value) -> {
             if (!IS_DERIVED.test(key)) {
                 values.add(key, KeyCatalog.isSecret(key, value) ? PluginActions.HIDDEN : Json.GSON.toJsonTree(value));
             }

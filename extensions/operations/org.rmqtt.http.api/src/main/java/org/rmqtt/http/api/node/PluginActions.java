@@ -12,7 +12,6 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -161,21 +160,17 @@ public final class PluginActions {
     public Map<String, Object> values(String plugin) {
         view(plugin);
         try {
-            return FrameworkUtil.asMap(propertiesOf(configurations.getConfiguration(KeyCatalog.pid(plugin), "?")));
+            return FrameworkUtil.asMap(propertiesOf(KeyCatalog.pid(plugin)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private JsonObject config(String plugin) throws IOException {
-        Dictionary<String, Object> properties =
-                configurations.getConfiguration(KeyCatalog.pid(plugin), "?").getProperties();
+        Dictionary<String, Object> properties = propertiesOf(KeyCatalog.pid(plugin));
         JsonObject json = new JsonObject();
         if (plugin.equals(ApiSettings.PLUGIN) && tokens.areRequired()) {
             json.add(Tokens.MAIN, HIDDEN);
-        }
-        if (properties == null) {
-            return json;
         }
         Map<String, Object> sorted = new TreeMap<>();
         Collections.list(properties.keys()).forEach(key -> sorted.put(key, properties.get(key)));
@@ -190,7 +185,7 @@ public final class PluginActions {
                                                 ? Arrays.stream(entries)
                                                         .map(KeyCatalog::masked)
                                                         .toList()
-                                                : value));
+                                                : key.equals(RULES) ? KeyCatalog.masked(value.toString()) : value));
             }
         });
         return json;
@@ -224,14 +219,16 @@ public final class PluginActions {
     Map<String, Object> changes(String plugin, JsonObject values) {
         view(plugin);
         try {
-            return merge(plugin, values, propertiesOf(configurations.getConfiguration(KeyCatalog.pid(plugin), "?")));
+            return merge(plugin, values, propertiesOf(KeyCatalog.pid(plugin)));
         } catch (IOException e) {
             throw new ApiException(500, e.getMessage());
         }
     }
 
-    private static Dictionary<String, Object> propertiesOf(Configuration configuration) {
-        return Objects.requireNonNullElseGet(configuration.getProperties(), Hashtable::new);
+    private Dictionary<String, Object> propertiesOf(String pid) throws IOException {
+        Dictionary<String, Object> stored =
+                configurations.getConfiguration(pid, "?").getProperties();
+        return new Hashtable<>(config.effective(pid, stored == null ? Map.of() : FrameworkUtil.asMap(stored)));
     }
 
     /** Validates values and puts them into the properties, except for the main token, which is stored as a hash. Gives the changes. */
@@ -321,12 +318,9 @@ public final class PluginActions {
     /** Whether the configuration says that a plug-in is to run. */
     public boolean isListed(String plugin) {
         try {
-            Dictionary<String, Object> section =
-                    configurations.getConfiguration("org.rmqtt.plugins", "?").getProperties();
-            return config.isStartedByContainer(plugin)
-                    || section != null
-                            && names(section, "default_startups").contains(plugin)
-                            && !names(section, "disabled_default_startups").contains(plugin);
+            Dictionary<String, Object> section = propertiesOf("org.rmqtt.plugins");
+            return names(section, "default_startups").contains(plugin)
+                    && !names(section, "disabled_default_startups").contains(plugin);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

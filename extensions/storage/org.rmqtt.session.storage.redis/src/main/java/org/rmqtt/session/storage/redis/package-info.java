@@ -1,6 +1,6 @@
 /** A journal in Redis, for this bundle and for plug-ins that keep something of their own. */
 @Export
-@Version("1.1.0")
+@Version("1.1.1")
 package org.rmqtt.session.storage.redis;
 
 import org.osgi.annotation.bundle.Export;
