@@ -66,6 +66,12 @@ public final class Host {
         return context.getProperty("rmqtt.bundles.dir") != null;
     }
 
+    /** The directory of {@code --plugins-dir}. In Karaf, the same framework property names the directory {@code etc}. */
+    public static Optional<Path> pluginDirectory(BundleContext context) {
+        return Optional.ofNullable(isRmqttd(context) ? context.getProperty("felix.fileinstall.dir") : null)
+                .map(Path::of);
+    }
+
     /** The release of the broker, for display. */
     public static String version(BundleContext context) {
         return Optional.ofNullable(context.getProperty("rmqtt.version"))

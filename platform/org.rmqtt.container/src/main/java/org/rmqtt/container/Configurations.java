@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Dictionary;
+import java.util.HashMap;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
 /** Reads and writes the broker's configurations in the container's Config Admin. */
-record Configurations(ConfigurationAdmin admin) {
+record Configurations(ConfigurationAdmin admin, Corrections corrections) {
     /**
      * The configurations at one moment.
      *
@@ -47,7 +48,8 @@ record Configurations(ConfigurationAdmin admin) {
                             + pid.replace('~', '-') + ".cfg");
                     continue;
                 }
-                Map<String, Object> values = new TreeMap<>(FrameworkUtil.asMap(propertiesOf(configuration)));
+                Map<String, Object> values =
+                        new TreeMap<>(corrections.asWritten(FrameworkUtil.asMap(propertiesOf(configuration))));
                 values.keySet().removeIf(Configurations::isOfContainer);
                 section(pid, catalog)
                         .ifPresent(keys -> values.replaceAll((key, value) -> convert(pid, keys, key, value, problems)));
@@ -59,7 +61,7 @@ record Configurations(ConfigurationAdmin admin) {
         return new Snapshot(all, List.copyOf(problems));
     }
 
-    private static boolean isOfContainer(String key) {
+    static boolean isOfContainer(String key) {
         return key.matches("(?:service|component|osgi|felix|org\\.apache\\.karaf)\\..*|[:.].*");
     }
 
@@ -105,6 +107,17 @@ record Configurations(ConfigurationAdmin admin) {
                         .map(item -> '"' + item.replaceAll("[\"\\\\]", "\\\\$0") + '"')
                         .collect(Collectors.joining(", ", "[", "]"))
                 : value.toString();
+    }
+
+    /** Delivers those configurations again that a component may have received before the corrections were registered. */
+    void redeliver() throws IOException {
+        for (Configuration configuration : list("(service.pid=org.rmqtt.*)")) {
+            Dictionary<String, Object> stored = propertiesOf(configuration);
+            Map<String, Object> values = new HashMap<>(FrameworkUtil.asMap(stored));
+            if (!corrections.of(configuration.getPid(), values).equals(values)) {
+                configuration.update(stored);
+            }
+        }
     }
 
     /** Returns false if there is none. */

@@ -1,12 +1,16 @@
 package org.rmqtt.container;
 
 import java.io.IOException;
+import java.util.Map;
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.cm.ConfigurationPlugin;
 import org.osgi.service.cm.SynchronousConfigurationListener;
 import org.rmqtt.api.host.Host;
 import org.rmqtt.api.host.NodeControl;
+import org.rmqtt.config.key.PluginKeys;
 import org.rmqtt.runtime.plugin.ConfiguredPlugins;
 import org.rmqtt.runtime.plugin.Lifecycle;
 import org.rmqtt.support.backup.DataFiles;
@@ -20,6 +24,10 @@ public final class ContainerActivator implements BundleActivator {
     @Override
     public void start(BundleContext context) throws IOException {
         lock = FolderLock.take(Host.dataDirectory(context), DataFiles.NODE_LOCK, FolderLock.PATIENCE_MILLIS);
+        context.registerService(
+                ConfigurationPlugin.class,
+                new Corrections(context, new PluginKeys(context)),
+                FrameworkUtil.asDictionary(Map.of("config.plugin.id", "org.rmqtt.container")));
         ContainerPlugins plugins = new ContainerPlugins(context);
         context.addBundleListener(plugins);
         context.registerService(

@@ -62,10 +62,12 @@ public final class ContainerConfig
     /** Logs the problems of the configurations, now and after each change. */
     @Activate
     public ContainerConfig(
-            BundleContext context, @Reference ConfigurationAdmin admin, @Reference ConfiguredPlugins plugins) {
-        configurations = new Configurations(admin);
+            BundleContext context, @Reference ConfigurationAdmin admin, @Reference ConfiguredPlugins plugins)
+            throws IOException {
         this.plugins = plugins;
         keys = new PluginKeys(context);
+        configurations = new Configurations(admin, new Corrections(context, keys));
+        configurations.redeliver();
         reporter = context.registerService(ConfigurationListener.class, event -> snapshot(), null);
         snapshot();
     }

@@ -366,7 +366,10 @@ public final class PluginStarter {
     }
 
     private void startUnlessListening(String name) {
-        if (!listening.isDone()) {
+        if (context.getServiceReference(BrokerRuntime.class) == null) {
+            // outside rmqttd, that service is registered after the recovery
+            limitDeferral(name);
+        } else if (!listening.isDone()) {
             startIfWanted(name);
         }
     }

@@ -11,6 +11,7 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.http.api.http.ApiException;
 
 /**
@@ -23,8 +24,7 @@ record UploadPolicy(BundleContext context, ConfigurationAdmin configurations) {
 
     /** The --plugins-dir directory, or null. */
     Path directory() {
-        String directory = context.getProperty("felix.fileinstall.dir");
-        return directory == null ? null : Path.of(directory);
+        return Host.pluginDirectory(context).orElse(null);
     }
 
     /** Why this node accepts no change; null if it does. */

@@ -11,7 +11,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
+import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
@@ -79,7 +81,7 @@ public final class BackupArchive {
                     .orElseGet(() -> NodeLayout.current(
                             dataDir,
                             property("rmqtt.config.file").map(Path::of).orElse(null),
-                            property("felix.fileinstall.dir").map(Path::of).orElse(null),
+                            context().flatMap(Host::pluginDirectory).orElse(null),
                             Long.toString(node)));
             return Inventory.ofRunningNode(layout, snapshots, Inventory.ExternalFiles.OMIT, locks);
         } catch (IOException e) {
@@ -101,12 +103,14 @@ public final class BackupArchive {
     }
 
     private static String release() {
-        return property("rmqtt.version").orElse("");
+        return context().map(Host::version).orElse("");
     }
 
     private static Optional<String> property(String name) {
-        return Optional.ofNullable(FrameworkUtil.getBundle(BackupArchive.class))
-                .map(Bundle::getBundleContext)
-                .map(context -> context.getProperty(name));
+        return context().map(context -> context.getProperty(name));
+    }
+
+    private static Optional<BundleContext> context() {
+        return Optional.ofNullable(FrameworkUtil.getBundle(BackupArchive.class)).map(Bundle::getBundleContext);
     }
 }

@@ -56,6 +56,7 @@ class JarFormatTest {
     void rollout(Sample sample, @TempDir Path data) throws IOException {
         Map<Object, String> properties = Map.of(
                 "rmqtt.data.dir", data.toString(),
+                "rmqtt.bundles.dir", data.toString(),
                 "felix.fileinstall.dir",
                         Files.createDirectory(data.resolve("plugins")).toString());
         Stub.Answer property = call -> properties.get(call[0]);

@@ -1,0 +1,55 @@
+package org.rmqtt.container;
+
+import java.util.Collections;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.cm.ConfigurationPlugin;
+import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.config.key.PluginKeys;
+import org.rmqtt.config.key.Section;
+import org.rmqtt.config.key.SecurityTypos;
+
+/** Corrects a configuration of the broker on its way to the component, where ignoring a fault would grant access. Thread-safe. */
+record Corrections(BundleContext context, PluginKeys keys) implements ConfigurationPlugin {
+    @Override
+    public void modifyConfiguration(ServiceReference<?> target, Dictionary<String, Object> properties) {
+        if (properties.get(Constants.SERVICE_PID) instanceof String pid && pid.startsWith("org.rmqtt.")) {
+            Map<String, Object> corrected = of(pid, FrameworkUtil.asMap(properties));
+            Collections.list(properties.keys()).stream()
+                    .filter(key -> !corrected.containsKey(key))
+                    .forEach(properties::remove);
+            corrected.forEach(properties::put);
+        }
+    }
+
+    /** What the component of a PID gets. */
+    Map<String, Object> of(String pid, Map<String, Object> stored) {
+        Map<String, Object> corrected = new HashMap<>(asWritten(stored));
+        addMeantKeys(pid.substring("org.".length()).replace('.', '-'), corrected);
+        return corrected;
+    }
+
+    Map<String, Object> asWritten(Map<String, Object> stored) {
+        return CfgFile.asWritten(stored, context::getProperty);
+    }
+
+    /** A misspelt {@code rules} would bring back the built-in rules. The alarm for the unknown key remains. */
+    private void addMeantKeys(String plugin, Map<String, Object> properties) {
+        if (!DefaultPlugins.SECURITY.contains(plugin) && !DefaultPlugins.ADMINISTRATION.contains(plugin)) {
+            return;
+        }
+        Section section = keys.catalog().of(plugin);
+        Map.copyOf(properties).forEach((key, value) -> {
+            if (section != null && section.key(key) == null && !Configurations.isOfContainer(key)) {
+                Optional<String> meant = SecurityTypos.key(plugin, key, section);
+                meant.ifPresent(name -> properties.putIfAbsent(name, value));
+            }
+        });
+    }
+}
