@@ -24,6 +24,9 @@ import org.rmqtt.config.key.Section;
 
 /** Reads and writes the broker's configurations in the container's Config Admin. */
 record Configurations(ConfigurationAdmin admin, Corrections corrections) {
+    /** A nested list needs no quotes. */
+    private static final String RULE = "\\[\".*]";
+
     /**
      * The configurations at one moment.
      *
@@ -51,8 +54,11 @@ record Configurations(ConfigurationAdmin admin, Corrections corrections) {
                 Map<String, Object> values =
                         new TreeMap<>(corrections.asWritten(FrameworkUtil.asMap(propertiesOf(configuration))));
                 values.keySet().removeIf(Configurations::isOfContainer);
-                section(pid, catalog)
-                        .ifPresent(keys -> values.replaceAll((key, value) -> convert(pid, keys, key, value, problems)));
+                section(pid, catalog).ifPresent(keys -> {
+                    values.replaceAll((key, value) -> convert(pid, keys, key, value, problems));
+                    // as under rmqttd, they are neither shown nor replicated
+                    values.keySet().removeIf(key -> keys.key(key) == null);
+                });
                 all.put(pid, values);
             } catch (IllegalStateException deleted) {
                 // an event follows
@@ -104,7 +110,7 @@ record Configurations(ConfigurationAdmin admin, Corrections corrections) {
     static String text(Object value) {
         return value instanceof String[] items
                 ? Stream.of(items)
-                        .map(item -> '"' + item.replaceAll("[\"\\\\]", "\\\\$0") + '"')
+                        .map(item -> item.matches(RULE) ? item : '"' + item.replaceAll("[\"\\\\]", "\\\\$0") + '"')
                         .collect(Collectors.joining(", ", "[", "]"))
                 : value.toString();
     }
