@@ -55,9 +55,11 @@ final class LogBinding {
     /** The log is being unregistered, and the process continues. The network may be null. */
     synchronized void unbind(CommandLog log, PeerNetwork network) {
         List<Bundle> bundles = bundlesOf(log, network);
-        // a restore replaces the log while all bundles run
-        boolean isSuspended = bundles.stream().anyMatch(bundle -> bundle.getState() == Bundle.STOPPING)
-                && isExpectedBack(bundles, env.nanoTime());
+        // a restore replaces the log while the plug-in runs; one that has lost its configuration stops while its bundle
+        // runs
+        boolean isSuspended =
+                (watch != null || bundles.stream().anyMatch(bundle -> bundle.getState() == Bundle.STOPPING))
+                        && isExpectedBack(bundles, env.nanoTime());
         absent = isSuspended ? cluster.suspendLog(log) : null;
         if (absent == null) {
             leave(log);

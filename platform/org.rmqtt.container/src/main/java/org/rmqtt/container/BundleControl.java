@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.host.NodeControl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,10 +16,6 @@ import org.slf4j.LoggerFactory;
 /** Stops and restarts the node by its bundles, because the framework belongs to the container. They stay marked as started. */
 final class BundleControl implements NodeControl {
     private static final Logger LOG = LoggerFactory.getLogger(BundleControl.class);
-
-    /** In the order of stopping. All other components depend on the core. */
-    private static final List<String> NODE =
-            List.of("org.rmqtt.transport", "org.rmqtt.core", "org.rmqtt.session.storage");
 
     private final BundleContext context;
     private final AtomicBoolean isBusy = new AtomicBoolean();
@@ -47,13 +44,12 @@ final class BundleControl implements NodeControl {
 
     private void run(boolean startsAgain) {
         try {
-            List<Bundle> bundles =
-                    new ArrayList<>(NODE.stream().flatMap(this::running).toList());
+            List<Bundle> bundles = inStopOrder();
             for (Bundle bundle : bundles) {
                 bundle.stop(Bundle.STOP_TRANSIENT);
             }
             if (!startsAgain) {
-                LOG.info("The node has shut down. Restart the container, or start the bundles {}", NODE);
+                LOG.info("The node has shut down; restart the container to start it again");
                 return;
             }
             Collections.reverse(bundles);
@@ -67,8 +63,20 @@ final class BundleControl implements NodeControl {
         }
     }
 
-    private Stream<Bundle> running(String name) {
-        return Stream.of(context.getBundles())
-                .filter(bundle -> name.equals(bundle.getSymbolicName()) && bundle.getState() == Bundle.ACTIVE);
+    /** The plug-ins that use the core stop with it. The others, such as the storage, must outlast it. */
+    private List<Bundle> inStopOrder() {
+        List<Bundle> running = Stream.of(context.getBundles())
+                .filter(bundle -> bundle.getState() == Bundle.ACTIVE)
+                .toList();
+        List<Bundle> ordered = new ArrayList<>();
+        for (String name : List.of("org.rmqtt.transport", "org.rmqtt.core")) {
+            running.stream()
+                    .filter(bundle -> name.equals(bundle.getSymbolicName()))
+                    .forEach(ordered::add);
+        }
+        running.stream()
+                .filter(bundle -> bundle.getHeaders("").get(PluginRegistry.HEADER) != null)
+                .forEach(ordered::add);
+        return ordered;
     }
 }

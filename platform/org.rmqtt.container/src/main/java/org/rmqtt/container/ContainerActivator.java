@@ -1,6 +1,7 @@
 package org.rmqtt.container;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import org.jetbrains.annotations.Nullable;
 import org.osgi.framework.BundleActivator;
@@ -23,12 +24,13 @@ public final class ContainerActivator implements BundleActivator {
 
     @Override
     public void start(BundleContext context) throws IOException {
-        lock = FolderLock.take(Host.dataDirectory(context), DataFiles.NODE_LOCK, FolderLock.PATIENCE_MILLIS);
+        Path data = Host.dataDirectory(context);
+        lock = FolderLock.take(data, DataFiles.NODE_LOCK, FolderLock.PATIENCE_MILLIS);
         context.registerService(
                 ConfigurationPlugin.class,
                 new Corrections(context, new PluginKeys(context)),
                 FrameworkUtil.asDictionary(Map.of("config.plugin.id", "org.rmqtt.container")));
-        ContainerPlugins plugins = new ContainerPlugins(context);
+        ContainerPlugins plugins = new ContainerPlugins(context, data);
         context.addBundleListener(plugins);
         context.registerService(
                 new String[] {ConfiguredPlugins.class.getName(), SynchronousConfigurationListener.class.getName()},

@@ -20,6 +20,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.operation.AlarmKind;
@@ -181,6 +182,14 @@ public final class ContainerConfig
         check(pid, requested);
         Map<String, Object> converted = converted(pid, requested);
         if (pid.equals(Catalog.PLUGINS_PID) && converted.containsKey(LISTED)) {
+            for (String plugin : names(converted, LISTED)) {
+                // another node runs it with the defaults, which a security plug-in must not assume
+                if (lacksConfiguration(plugin)
+                        && !DefaultPlugins.SECURITY.contains(plugin)
+                        && !plugins.names().contains(plugin)) {
+                    configurations.update(KeyCatalog.pid(plugin), Map.of(), true);
+                }
+            }
             separateConfigured(converted);
         }
         configurations.update(
@@ -232,6 +241,16 @@ public final class ContainerConfig
 
     @Override
     public void requireStartable(String plugin) {
+        if (lacksConfiguration(plugin)) {
+            throw new IllegalArgumentException(
+                    plugin + " has no configuration; create " + KeyCatalog.pid(plugin) + ", and it will start");
+        }
         keys.check(plugin, propertiesOf(KeyCatalog.pid(plugin)));
+    }
+
+    private boolean lacksConfiguration(String plugin) {
+        return !DefaultPlugins.OF_THE_CORE.contains(plugin)
+                && catalog().of(plugin) != null
+                && !plugins.isConfigured(plugin);
     }
 }

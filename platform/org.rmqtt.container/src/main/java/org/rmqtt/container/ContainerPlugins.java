@@ -1,6 +1,8 @@
 package org.rmqtt.container;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,12 +28,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The installed plug-ins that have a configuration. A security plug-in counts without its bundle too, and still after its configuration
- * is deleted, so that neither loss opens the broker. Thread-safe.
+ * is deleted, so that neither loss opens the broker. Likewise, a member of a Raft cluster does not become standalone by losing a file.
+ * Thread-safe.
  */
 final class ContainerPlugins implements ConfiguredPlugins, SynchronousConfigurationListener, BundleListener {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerPlugins.class);
 
     private final BundleContext context;
+    private final Path clusterIdentity;
     private final Set<String> security = ConcurrentHashMap.newKeySet();
 
     /** The last answer of Config Admin. It holds while that service is being updated. */
@@ -39,8 +43,9 @@ final class ContainerPlugins implements ConfiguredPlugins, SynchronousConfigurat
 
     private volatile Runnable listener = () -> {};
 
-    ContainerPlugins(BundleContext context) {
+    ContainerPlugins(BundleContext context, Path dataDirectory) {
         this.context = context;
+        clusterIdentity = dataDirectory.resolve("raft").resolve("identity");
     }
 
     @Override
@@ -54,7 +59,8 @@ final class ContainerPlugins implements ConfiguredPlugins, SynchronousConfigurat
                 .map(bundle -> bundle.getHeaders("").get(PluginRegistry.HEADER))
                 .filter(Objects::nonNull)
                 .flatMap(header -> PluginNames.of(header).stream())
-                .filter(name -> configured.contains(KeyCatalog.pid(name)))
+                .filter(name -> configured.contains(KeyCatalog.pid(name))
+                        || (DefaultPlugins.providesLog(name) && Files.exists(clusterIdentity)))
                 .forEach(names::add);
         return names;
     }

@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.test.support.format.Stub;
 
 class BundleControlTest {
@@ -25,6 +27,11 @@ class BundleControlTest {
                         name,
                         "getState",
                         Bundle.ACTIVE,
+                        "getHeaders",
+                        FrameworkUtil.asDictionary(
+                                name.endsWith("storage")
+                                        ? Map.of(PluginRegistry.HEADER, "rmqtt-session-storage")
+                                        : Map.of()),
                         "stop",
                         (Stub.Answer) options -> calls.add("stop " + name),
                         "start",

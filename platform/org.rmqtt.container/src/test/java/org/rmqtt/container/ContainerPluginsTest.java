@@ -2,11 +2,16 @@ package org.rmqtt.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -26,15 +31,25 @@ class ContainerPluginsTest {
                     .map(pid -> Stub.of(Configuration.class, Map.of("getPid", pid)))
                     .toArray(Configuration[]::new)));
 
-    private final ContainerPlugins plugins = new ContainerPlugins(Stub.of(
-            BundleContext.class,
-            Map.of(
-                    "getBundles",
-                    (Stub.Answer) none -> bundles.toArray(Bundle[]::new),
-                    "getServiceReference",
-                    (Stub.Answer) type -> hasAdmin ? Stub.of(ServiceReference.class) : null,
-                    "getService",
-                    admin)));
+    @TempDir
+    Path data;
+
+    private ContainerPlugins plugins;
+
+    @BeforeEach
+    void create() {
+        plugins = new ContainerPlugins(
+                Stub.of(
+                        BundleContext.class,
+                        Map.of(
+                                "getBundles",
+                                (Stub.Answer) none -> bundles.toArray(Bundle[]::new),
+                                "getServiceReference",
+                                (Stub.Answer) type -> hasAdmin ? Stub.of(ServiceReference.class) : null,
+                                "getService",
+                                admin)),
+                data);
+    }
 
     private void install(String names) {
         Dictionary<String, String> headers = FrameworkUtil.asDictionary(Map.of(PluginRegistry.HEADER, names));
@@ -59,6 +74,15 @@ class ContainerPluginsTest {
         pids.clear();
         assertThat(plugins.names()).containsExactly("rmqtt-auth-file");
         assertThat(plugins.isConfigured("rmqtt-auth-file")).isFalse();
+    }
+
+    @Test
+    void aMemberStaysInItsClusterWithoutAConfiguration() throws IOException {
+        install("rmqtt-cluster-raft");
+        assertThat(plugins.names()).isEmpty();
+
+        Files.createFile(Files.createDirectory(data.resolve("raft")).resolve("identity"));
+        assertThat(plugins.names()).containsExactly("rmqtt-cluster-raft");
     }
 
     @Test

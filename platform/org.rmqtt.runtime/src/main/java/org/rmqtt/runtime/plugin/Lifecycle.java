@@ -217,7 +217,12 @@ public final class Lifecycle implements AutoCloseable {
                 && isAsked
                 && seen.reports().isEmpty()
                 && PluginHeaders.isAwaited(bundle)) {
-            status = new PluginStatus(State.WAITING, Cause.READINESS, "it has registered no Readiness service");
+            status = new PluginStatus(
+                    State.WAITING,
+                    Cause.READINESS,
+                    isUnconfigured(name)
+                            ? "it has no configuration " + KeyCatalog.pid(name)
+                            : "it has registered no Readiness service");
         }
         return new Observation(status, seen.reports());
     }

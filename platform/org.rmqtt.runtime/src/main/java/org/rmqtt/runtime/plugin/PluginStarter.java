@@ -149,6 +149,7 @@ public final class PluginStarter {
     private final Optional<ConfiguredPlugins> container;
     private final Thread boot;
     private volatile Config config;
+    private volatile Set<String> configured = Set.of();
     private volatile Set<String> wanted = Set.of();
 
     /** Starts what is wanted and opens the gate. */
@@ -203,7 +204,7 @@ public final class PluginStarter {
                 "rmqtt-boot");
         boot.setDaemon(true);
         boot.start();
-        container.ifPresent(configured -> configured.onChange(this::applyLater));
+        container.ifPresent(each -> each.onChange(this::applyLater));
     }
 
     /** The security plug-ins that an operator has started by hand. Without them, the node would have to refuse all clients. */
@@ -303,10 +304,10 @@ public final class PluginStarter {
         return listed(config, container.map(ConfiguredPlugins::names).orElse(Set.of()));
     }
 
-    private Set<String> listed(Config config, Set<String> configured) {
+    private Set<String> listed(Config config, Set<String> implied) {
         Set<String> listed = new LinkedHashSet<>(DefaultPlugins.FIRST);
         listed.addAll(PluginNames.of(config.default__startups()));
-        listed.addAll(configured);
+        listed.addAll(implied);
         listed.removeAll(disabled(config));
         listed.removeIf(plugins.parts()::has);
         listed.remove(DefaultPlugins.DELAYED);
@@ -315,7 +316,9 @@ public final class PluginStarter {
 
     private void apply(Config config, Consumer<String> starter) {
         Set<String> disabled = disabled(config);
-        Set<String> listed = listed(config);
+        Set<String> configuredBefore = configured;
+        configured = container.map(ConfiguredPlugins::names).orElse(Set.of());
+        Set<String> listed = listed(config, configured);
         plugins.parts().leaveOut(disabled);
         Set<String> now = new LinkedHashSet<>(listed);
         DefaultPlugins.LATER.stream().filter(name -> !disabled.contains(name)).forEach(now::add);
@@ -337,7 +340,10 @@ public final class PluginStarter {
             }
         }
         for (String name : before) {
-            if (!now.contains(name) && (!DefaultPlugins.LATER.contains(name) || plugins.has(name))) {
+            if (!now.contains(name) && configuredBefore.contains(name) && !configured.contains(name)) {
+                // its components are being deactivated on another thread, and need their bundle for that
+                plugins.switchOff(name);
+            } else if (!now.contains(name) && (!DefaultPlugins.LATER.contains(name) || plugins.has(name))) {
                 attempt(() -> plugins.stop(name));
             }
         }
@@ -463,7 +469,7 @@ public final class PluginStarter {
         context.removeBundleListener(arrivals);
         later.shutdownNow();
         // a container outlives the broker, and the boot may be waiting for a plug-in without a limit
-        container.ifPresent(configured -> boot.interrupt());
+        container.ifPresent(each -> boot.interrupt());
         lifecycle.setMonitor(null);
         security.close();
         alarms.unregister();

@@ -461,6 +461,15 @@ final class Plugins implements PluginRegistry {
         });
     }
 
+    /** For a plug-in that has lost its configuration or its bundle. */
+    void switchOff(String name) {
+        unstarted.remove(name);
+        switches.turnOff(name);
+        synchronized (this) {
+            asked.remove(name);
+        }
+    }
+
     private void release(Bundle bundle) {
         required.release(mainName(bundle));
         onStopped.accept(bundle.getSymbolicName());
