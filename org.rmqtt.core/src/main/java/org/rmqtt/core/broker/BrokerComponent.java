@@ -185,6 +185,7 @@ public final class BrokerComponent {
         int busy_handshaking() default 0;
     }
 
+    private final SystemEnvironment system = new SystemEnvironment();
     private final NettyLoops loops;
     private final Broker broker;
     private final ClockFile clockFile;
@@ -201,9 +202,13 @@ public final class BrokerComponent {
     public BrokerComponent(
             BundleContext context, Map<String, Object> properties, @Reference TopicIndexBinding indexes) {
         Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
+        if (!Host.isRmqttd(context)) {
+            // Netty reads it once. Its JFR listener would keep the class loaders of uninstalled bundles alive.
+            System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        }
         loops = new NettyLoops(config.loops(), config.io());
         Path dataDir = Host.dataDirectory(context);
-        ClusterClock clock = new ClusterClock(SystemEnvironment.INSTANCE, BrokerTime.clock());
+        ClusterClock clock = new ClusterClock(system, BrokerTime.clock());
         clockFile = new ClockFile(dataDir, clock);
         levelWriter = clock.newExecutor("rmqtt-level", 1);
         LevelFile level = new LevelFile(dataDir, levelWriter, clock.systemMillis());
@@ -324,6 +329,7 @@ public final class BrokerComponent {
         watchdog.shutdown();
         levelWriter.shutdown();
         loops.close();
+        system.stopTimer();
         LOG.info("Node {} stopped", broker.services().node().id());
     }
 }

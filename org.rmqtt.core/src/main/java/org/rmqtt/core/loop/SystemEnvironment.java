@@ -16,17 +16,24 @@ import org.rmqtt.core.env.Environment;
 
 /** The clocks, randomness and threads of the JVM. */
 public final class SystemEnvironment implements Environment {
-    /** The only instance. */
+    /** The instance for users without a lifecycle. Its timer is never stopped. */
     public static final Environment INSTANCE = new SystemEnvironment();
 
     private static final long TIMER_IDLE_SECONDS = 10;
 
     private final ScheduledThreadPoolExecutor timer = newPool("rmqtt-timer", 1);
 
-    private SystemEnvironment() {
+    /** Creates an environment with its own timer, for an owner that calls {@link #stopTimer}. */
+    public SystemEnvironment() {
         // an idle thread would keep the classes of a stopped bundle alive
         timer.setKeepAliveTime(TIMER_IDLE_SECONDS, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
+    }
+
+    /** Discards the scheduled tasks and all later ones. The timer thread terminates after its current task. */
+    public void stopTimer() {
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        timer.shutdown();
     }
 
     @Override

@@ -27,7 +27,6 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.tenant.TenantResolver;
-import org.rmqtt.core.loop.SystemEnvironment;
 
 /** Takes the hooks of plug-ins from the service registry. */
 @Component(
@@ -126,7 +125,7 @@ public final class HookRegistrar {
 
     private void atTimeout(Runnable task) {
         if (framework.getState() != Bundle.STOPPING) {
-            SystemEnvironment.INSTANCE.schedule(task, TimeUnit.SECONDS.toMillis(STAND_IN_SECONDS));
+            hooks.monitor().env().schedule(task, TimeUnit.SECONDS.toMillis(STAND_IN_SECONDS));
         }
     }
 

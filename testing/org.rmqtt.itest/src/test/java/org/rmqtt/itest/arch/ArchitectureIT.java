@@ -198,7 +198,7 @@ class ArchitectureIT {
         noClasses()
                 .that(SIMULATED)
                 .and()
-                .haveNameNotMatching(".*\\.(BrokerComponent|PlainBroker|HookRegistrar)(\\$.*)?")
+                .haveNameNotMatching(".*\\.(BrokerComponent|PlainBroker)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("org.rmqtt.core.loop.SystemEnvironment")
