@@ -737,7 +737,7 @@ public final class ClusterNode implements AutoCloseable {
         ready.completeExceptionally(new IllegalStateException("the cluster plug-in is stopping"));
     }
 
-    /** After {@link #close}, waits a few seconds for Ratis' threads, which cannot load classes once the framework has stopped. */
+    /** After {@link #close}, waits a few seconds for Ratis' threads, which cannot load classes once their bundle is gone. */
     void awaitTermination() {
         if (state instanceof Closed closed) {
             closed.terminated()

@@ -28,6 +28,8 @@ import org.rmqtt.api.host.Host;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.cluster.raft.server.RatisLoader;
+import org.rmqtt.cluster.raft.server.RatisTimers;
 import org.rmqtt.cluster.raft.settings.RaftConfig;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.settings.SettingsReader;
@@ -86,6 +88,9 @@ public final class RaftComponent implements Services {
         data = Host.dataDirectory(context);
         this.networks = networks;
         this.machine = machine;
+        if (!Host.isRmqttd(context)) {
+            RatisLoader.initializeInContainer();
+        }
         readiness = context.registerService(
                 Readiness.class, readiness(), new Hashtable<>(Map.of(ClusterTerms.READINESS, true)));
         modified(properties);
@@ -185,15 +190,21 @@ public final class RaftComponent implements Services {
             Thread.currentThread().interrupt();
         }
         readiness.unregister();
+        // a container may uninstall the bundle as soon as it has stopped
+        boolean mayBeUninstalled =
+                !Host.isRmqttd(context) && context.getBundle().getState() == Bundle.STOPPING;
         if (node != null) {
             backup.unregister();
             alarms.unregister();
             probe.close();
             boolean processEnds = context.getBundle(0).getState() == Bundle.STOPPING;
             node.close(processEnds);
-            if (processEnds) {
+            if (processEnds || mayBeUninstalled) {
                 node.awaitTermination();
             }
+        }
+        if (mayBeUninstalled) {
+            RatisTimers.stop();
         }
         withdrawTerms();
     }

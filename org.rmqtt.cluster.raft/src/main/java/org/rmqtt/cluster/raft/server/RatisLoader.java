@@ -25,6 +25,16 @@ public final class RatisLoader {
         T run() throws IOException;
     }
 
+    /**
+     * Initializes Ratis, and restores the default handler for uncaught exceptions. Ratis replaces it when it is first used, which would
+     * affect all threads of a container and keep Ratis' class loader alive.
+     */
+    public static void initializeInContainer() {
+        Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+        ExitUtils.disableSystemExit();
+        Thread.setDefaultUncaughtExceptionHandler(handler);
+    }
+
     /** Runs what cannot fail with the class loader that Ratis needs. */
     static <T> T within(Supplier<T> action) {
         try {
