@@ -69,8 +69,16 @@ public final class ContainerConfig
         keys = new PluginKeys(context);
         configurations = new Configurations(admin, new Corrections(context, keys));
         configurations.redeliver();
-        reporter = context.registerService(ConfigurationListener.class, event -> snapshot(), null);
-        snapshot();
+        reporter = context.registerService(ConfigurationListener.class, event -> report(), null);
+        report();
+    }
+
+    private void report() {
+        try {
+            snapshot();
+        } catch (IllegalStateException e) {
+            LOG.debug("A bundle was uninstalled while its keys were read", e);
+        }
     }
 
     @Deactivate

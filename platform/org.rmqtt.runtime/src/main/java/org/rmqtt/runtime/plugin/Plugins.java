@@ -432,7 +432,10 @@ final class Plugins implements PluginRegistry {
 
     private void activate(String name, Bundle bundle) throws BundleException {
         try {
-            Bundles.start(context, bundle, true);
+            // a container may still be installing what the bundle needs, and starts it afterwards
+            if (bundle.getState() != Bundle.INSTALLED || container().isEmpty()) {
+                Bundles.start(context, bundle, true);
+            }
         } finally {
             // the core must know that a plug-in is wanted even if it has failed
             if (isAwaited(name)) {
