@@ -1,0 +1,224 @@
+package org.rmqtt.itest.containers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.await;
+import static org.rmqtt.test.support.Await.until;
+
+import com.google.gson.JsonElement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Terminal;
+import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Ports;
+
+/**
+ * A stock Karaf with the broker's repository, driven through its console. It has no SSH, JMX or shutdown port and no remote Maven
+ * repository, and the features' configurations name free ports.
+ */
+final class Karaf implements AutoCloseable {
+    private static final String VERSION = System.getProperty("rmqtt.version");
+    private static final String FEATURES =
+            "system/org/rmqtt/rmqtt-features/%1$s/rmqtt-features-%1$s-features.xml".formatted(VERSION);
+    private static final Pattern SUPPORTED_JAVA = Pattern.compile("JAVA_VERSION=\"(?:1[7-9]|2[0-3])");
+
+    private final Path home;
+    private final int port = Ports.free();
+    private final int httpPort = Ports.free();
+    private ContainerProcess process;
+    private int commands;
+
+    /** Installs Karaf into a new directory. */
+    Karaf(Path home) throws Exception {
+        this.home = home;
+        for (String part : List.of("bin", "deploy", "etc", "lib", "system")) {
+            Tools.run(home, "cp", "-r", Tools.server("karaf").resolve(part).toString(), ".");
+        }
+        Map<String, String> variables =
+                Map.of("RMQTT", BrokerProcess.root().resolve("run/target").toString(), "KARAF", home.toString());
+        try (Terminal terminal = new Terminal(home, Map.of(), variables)) {
+            assertThat(terminal.run(ContainerGuide.block("$KARAF/system"))).isEmpty();
+        }
+        edit(FEATURES, text -> Terminal.localized(text, Map.of("1883", "" + port, "6060", "" + httpPort)));
+        edit("etc/org.apache.karaf.features.cfg", text -> text.replaceAll("(?m)^ +(?:ssh|management)/.*\n", ""));
+        Files.writeString(home.resolve("settings.xml"), "<settings/>");
+        edit(
+                "etc/org.ops4j.pax.url.mvn.cfg",
+                text -> text.replaceAll("(?m)^org.ops4j.pax.url.mvn.repositories *=(?:.*\\\\\n)*.*\n", "")
+                        + """
+
+                        org.ops4j.pax.url.mvn.repositories =
+                        org.ops4j.pax.url.mvn.localRepository = ${karaf.data}/repository
+                        org.ops4j.pax.url.mvn.settings = ${karaf.home}/settings.xml
+                        """);
+        // File Install's write-back races with its own scan: it can read a truncated file, or delete a recreated one.
+        // config:update writes the file without it.
+        Files.writeString(
+                home.resolve("etc/custom.properties"),
+                """
+
+                karaf.shutdown.port = -1
+                karaf.delay.console = true
+                felix.fileinstall.enableConfigSave = false
+                org.apache.felix.http.require.config = true
+                """,
+                StandardOpenOption.APPEND);
+    }
+
+    /** Adds a line to a configuration that a feature will create. */
+    void addDefault(String pid, String line) throws IOException {
+        String element = "<config name=\"" + pid + "\">\n";
+        edit(FEATURES, text -> text.replace(element, element + "      " + line + "\n"));
+    }
+
+    /** Starts Karaf, and waits for its console's commands. */
+    void start() throws IOException {
+        List<String> options = ContainerProcess.jvmFlags();
+        options.addAll(List.of("-Xmx384m", "-Xmn48m", "-Duser.home=."));
+        Map<String, String> variables = Map.of(
+                "JAVA_HOME",
+                javaHome(),
+                "EXTRA_JAVA_OPTS",
+                String.join(" ", options),
+                "KARAF_EXEC",
+                "exec",
+                "CHECK_ROOT_INSTANCE_RUNNING",
+                "false");
+        process =
+                new ContainerProcess(home, variables, home.resolve("bin/karaf").toString());
+        process.awaitOutput("Karaf's prompt", output -> output.contains("karaf@root"));
+        for (String command : List.of("feature:repo-list", "config:list '(service.pid=none)'", "bundle:id 0")) {
+            until(command + " is available", () -> execute(command), output -> !hasFailed(output));
+        }
+    }
+
+    /** Karaf 4.4 does not run on Java 24 and later. */
+    private static String javaHome() throws IOException {
+        if (Runtime.version().feature() < 24) {
+            return System.getProperty("java.home");
+        }
+        try (Stream<Path> installed = Files.list(Path.of("/usr/lib/jvm"))) {
+            for (Path java : installed.sorted().toList()) {
+                Path release = java.resolve("release");
+                if (Files.exists(release)
+                        && SUPPORTED_JAVA.matcher(Files.readString(release)).find()) {
+                    return java.toString();
+                }
+            }
+        }
+        throw new AssertionError("Karaf needs Java 17 to 23 in /usr/lib/jvm; run .ci/install");
+    }
+
+    /** Installs the feature {@code rmqtt} as the guide does, and waits for its listener. */
+    void installBroker() throws IOException {
+        run(ContainerGuide.block("feature:repo-add"));
+        awaitListening(port);
+    }
+
+    /** Runs console commands, one per line, which must succeed. Returns their output. */
+    String run(String lines) throws IOException {
+        StringBuilder all = new StringBuilder();
+        for (String command : lines.lines().toList()) {
+            String output = execute(command);
+            assertThat(hasFailed(output))
+                    .as("%s has failed: %s", command, output)
+                    .isFalse();
+            all.append(output);
+        }
+        return all.toString();
+    }
+
+    private static boolean hasFailed(String output) {
+        return output.contains("Error executing command") || output.contains("Command not found");
+    }
+
+    private String execute(String command) throws IOException {
+        int start = process.output().length();
+        String end = "end-of-" + ++commands;
+        // The console echoes its input, but only the output lacks the quotes.
+        process.type(command + "\necho " + end + "\".\"");
+        return process.awaitOutput(command, output -> output.contains(end + "."))
+                .substring(start);
+    }
+
+    /** Changes a file, whose path is relative to Karaf's directory. */
+    void edit(String file, UnaryOperator<String> change) throws IOException {
+        String text = Files.readString(home.resolve(file));
+        String changed = change.apply(text);
+        assertThat(changed).as("the edited %s", file).isNotEqualTo(text);
+        write(file, changed);
+    }
+
+    /** Replaces a file atomically, because Karaf may read it at any time. */
+    void write(String file, String text) throws IOException {
+        Files.move(
+                Files.writeString(home.resolve("next.tmp"), text), home.resolve(file), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** The TCP addresses on which the process listens, as {@code host:port}. */
+    List<String> addresses() throws IOException, InterruptedException {
+        return Tools.run(home.resolve("ss"), "ss", "-Hltnp")
+                .lines()
+                .filter(line -> line.contains("pid=" + pid() + ","))
+                .map(line -> line.split(" +", -1)[3].replace("[::ffff:127.0.0.1]", "127.0.0.1"))
+                .toList();
+    }
+
+    void awaitListening(int listener) {
+        until("Karaf listens on port " + listener, this::addresses, all -> all.contains("127.0.0.1:" + listener));
+    }
+
+    /** Karaf's log, across restarts. */
+    String log() throws IOException {
+        return new String(Files.readAllBytes(home.resolve("data/log/karaf.log")), UTF_8);
+    }
+
+    Path home() {
+        return home;
+    }
+
+    /** The port of the listener {@code tcp.local}. */
+    int port() {
+        return port;
+    }
+
+    int httpPort() {
+        return httpPort;
+    }
+
+    /** Waits for a successful response of the HTTP API. Jetty restarts when Karaf reads its new configuration file. */
+    JsonElement get(String path) {
+        Api api = new Api("http://127.0.0.1:" + httpPort);
+        return await("GET " + path)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> api.get(path), answer -> answer.status() == 200)
+                .json();
+    }
+
+    /** The process id of the JVM. */
+    long pid() {
+        return process.pid();
+    }
+
+    /** Sends SIGKILL, and waits for the exit. */
+    void kill() {
+        process.close();
+    }
+
+    @Override
+    public void close() {
+        if (process != null) {
+            kill();
+        }
+    }
+}
