@@ -31,6 +31,8 @@ final class Karaf implements AutoCloseable {
     private static final String FEATURES =
             "system/org/rmqtt/rmqtt-features/%1$s/rmqtt-features-%1$s-features.xml".formatted(VERSION);
     private static final Pattern SUPPORTED_JAVA = Pattern.compile("JAVA_VERSION=\"(?:1[7-9]|2[0-3])");
+    private static final Pattern BROKER_THREAD =
+            Pattern.compile("(?m)^\"((?:rmqtt-|grpc-|kafka-|HttpClient-|globalEventExecutor)[^\"\\n]*)\" #");
 
     private final Path home;
     private final int port = Ports.free();
@@ -171,6 +173,17 @@ final class Karaf implements AutoCloseable {
                 .lines()
                 .filter(line -> line.contains("pid=" + pid() + ","))
                 .map(line -> line.split(" +", -1)[3].replace("[::ffff:127.0.0.1]", "127.0.0.1"))
+                .toList();
+    }
+
+    /** The threads of the broker and its libraries, after a garbage collection, which ends those of unused HTTP clients. */
+    List<String> brokerThreads() throws IOException, InterruptedException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        Tools.run(home.resolve("jcmd"), jcmd, Long.toString(pid()), "GC.run");
+        return BROKER_THREAD
+                .matcher(Tools.run(home.resolve("jcmd"), jcmd, Long.toString(pid()), "Thread.print"))
+                .results()
+                .map(thread -> thread.group(1))
                 .toList();
     }
 

@@ -70,7 +70,7 @@ class KarafIT {
             acknowledgedMessagesSurviveAKill();
             messagesSurviveTheLossOfTheNodeConfiguration();
             accessFailsClosed();
-            uninstallingClosesThePorts();
+            uninstallingLeavesNoThreadOrPort();
             assertThat(redis.accept()).as("a connection of the Redis storage").isNull();
         }
     }
@@ -207,8 +207,10 @@ class KarafIT {
         }
     }
 
-    private void uninstallingClosesThePorts() throws Exception {
+    private void uninstallingLeavesNoThreadOrPort() throws Exception {
+        assertThat(karaf.brokerThreads()).isNotEmpty();
         karaf.run("feature:uninstall rmqtt " + GROUPS);
+        until("all threads have ended", karaf::brokerThreads, List::isEmpty);
         until("all ports are closed", karaf::addresses, List::isEmpty);
     }
 
