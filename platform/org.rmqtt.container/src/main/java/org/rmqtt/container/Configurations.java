@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.HashMap;
-import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -138,7 +137,8 @@ record Configurations(ConfigurationAdmin admin, Corrections corrections) {
     }
 
     private static Dictionary<String, Object> propertiesOf(Configuration configuration) {
-        return Optional.ofNullable(configuration.getProperties()).orElseGet(Hashtable::new);
+        return Optional.ofNullable(configuration.getProperties())
+                .orElseGet(() -> FrameworkUtil.asDictionary(new HashMap<>()));
     }
 
     private List<Configuration> list(String filter) {
