@@ -103,6 +103,11 @@
 
   <feature name="rmqtt-cluster-raft" version="@version@" description="The Raft cluster">
     <feature version="@version@">rmqtt-libraries</feature>
+    <config name="org.ops4j.pax.logging" append="true">
+      # Ratis logs each step of an election, and each failed heartbeat.
+      log4j2.logger.rmqttratis.name = org.apache.ratis
+      log4j2.logger.rmqttratis.level = ERROR
+    </config>
     <bundle start-level="75">org.rmqtt.lib.ratis</bundle>
     <bundle start-level="79">org.rmqtt.cluster.grpc</bundle>
     <bundle>org.rmqtt.cluster.raft</bundle>
@@ -155,6 +160,11 @@
 
   <feature name="rmqtt-bridges" version="@version@" description="Bridges, links between sites and republishing">
     <feature version="@version@">rmqtt-libraries</feature>
+    <config name="org.ops4j.pax.logging" append="true">
+      # The client logs hundreds of lines per second while its server is down. The bridge reports that itself.
+      log4j2.logger.rmqttkafka.name = org.apache.kafka
+      log4j2.logger.rmqttkafka.level = ERROR
+    </config>
     <bundle start-level="75">io.netty.codec-mqtt</bundle>
     <bundle start-level="75">org.rmqtt.expression</bundle>
     <bundle>org.rmqtt.bridge</bundle>

@@ -16,10 +16,12 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.api.config.DeclaredKey;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Paths;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
+import org.rmqtt.config.key.SecurityTypos;
 
 /** Reads and writes the broker's configurations in the container's Config Admin. */
 record Configurations(ConfigurationAdmin admin, Corrections corrections) {
@@ -50,8 +52,9 @@ record Configurations(ConfigurationAdmin admin, Corrections corrections) {
                             + pid.replace('~', '-') + ".cfg");
                     continue;
                 }
+                misspeltName(pid).ifPresent(problems::add);
                 Map<String, Object> values =
-                        new TreeMap<>(corrections.asWritten(FrameworkUtil.asMap(propertiesOf(configuration))));
+                        new TreeMap<>(corrections.of(pid, FrameworkUtil.asMap(propertiesOf(configuration))));
                 values.keySet().removeIf(Configurations::isOfContainer);
                 section(pid, catalog).ifPresent(keys -> {
                     values.replaceAll((key, value) -> convert(pid, keys, key, value, problems));
@@ -64,6 +67,13 @@ record Configurations(ConfigurationAdmin admin, Corrections corrections) {
             }
         }
         return new Snapshot(all, List.copyOf(problems));
+    }
+
+    private static Optional<String> misspeltName(String pid) {
+        return SecurityTypos.plugin(pid.substring("org.".length()).replace('.', '-'))
+                .map(KeyCatalog::pid)
+                .filter(meant -> !meant.equals(pid))
+                .map(meant -> pid + " is ignored; did you mean " + meant + "?");
     }
 
     static boolean isOfContainer(String key) {

@@ -30,13 +30,9 @@ record Corrections(BundleContext context, PluginKeys keys) implements Configurat
 
     /** What the component of a PID gets. */
     Map<String, Object> of(String pid, Map<String, Object> stored) {
-        Map<String, Object> corrected = new HashMap<>(asWritten(stored));
+        Map<String, Object> corrected = new HashMap<>(CfgFile.asWritten(stored, context::getProperty));
         addMeantKeys(pid.substring("org.".length()).replace('.', '-'), corrected);
         return corrected;
-    }
-
-    Map<String, Object> asWritten(Map<String, Object> stored) {
-        return CfgFile.asWritten(stored, context::getProperty);
     }
 
     /** A misspelt {@code rules} would bring back the built-in rules. The alarm for the unknown key remains. */
