@@ -28,6 +28,7 @@ final class CfgFile {
     private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
     private static final Pattern HIGH_BYTES = Pattern.compile("[\\x80-\\xFF]+");
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}]+)}");
+    private static final Pattern ESCAPED_PLACEHOLDER = Pattern.compile("\\$\\\\\\{([^{}\\\\]+)\\\\?}");
 
     private CfgFile() {}
 
@@ -67,7 +68,13 @@ final class CfgFile {
     private static String withPlaceholders(
             String loaded, String raw, Properties file, UnaryOperator<@Nullable String> framework) {
         String erased = substituted(raw, file, framework, placeholder -> "");
-        return erased.equals(loaded) ? substituted(raw, file, framework, placeholder -> placeholder) : loaded;
+        // File Install also removes some backslashes, which the properties syntax has kept
+        if (!erased.replace("\\", "").equals(loaded.replace("\\", ""))) {
+            return loaded;
+        }
+        return ESCAPED_PLACEHOLDER
+                .matcher(substituted(raw, file, framework, placeholder -> placeholder))
+                .replaceAll("\\${$1}");
     }
 
     private static String substituted(

@@ -1,8 +1,8 @@
 package org.rmqtt.container;
 
-import java.util.Collections;
 import java.util.Dictionary;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
@@ -20,11 +20,12 @@ record Corrections(BundleContext context, PluginKeys keys) implements Configurat
     @Override
     public void modifyConfiguration(ServiceReference<?> target, Dictionary<String, Object> properties) {
         if (properties.get(Constants.SERVICE_PID) instanceof String pid && pid.startsWith("org.rmqtt.")) {
-            Map<String, Object> corrected = of(pid, FrameworkUtil.asMap(properties));
-            Collections.list(properties.keys()).stream()
+            Map<String, Object> view = FrameworkUtil.asMap(properties);
+            Map<String, Object> corrected = of(pid, view);
+            List.copyOf(view.keySet()).stream()
                     .filter(key -> !corrected.containsKey(key))
-                    .forEach(properties::remove);
-            corrected.forEach(properties::put);
+                    .forEach(view::remove);
+            view.putAll(corrected);
         }
     }
 

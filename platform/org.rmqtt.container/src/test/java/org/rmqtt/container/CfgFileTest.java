@@ -37,6 +37,14 @@ class CfgFileTest {
     }
 
     @Test
+    void theySurviveBesideBackslashesAndWithKarafsEscape() throws IOException {
+        String text = "a = p\\\\\\\\w ${username}\nb = $\\\\{username}";
+
+        assertThat(read(text, Map.of("a", "p\\w ", "b", "${username}")))
+                .isEqualTo(Map.of("a", "p\\\\w ${username}", "b", "${username}"));
+    }
+
+    @Test
     void aValueThatIsNewerThanTheFileStays() throws IOException {
         assertThat(read("a = x/${username}", Map.of("a", "y/${clientid}"))).isEqualTo(Map.of("a", "y/${clientid}"));
     }
