@@ -389,6 +389,7 @@ final class Listener implements ListenerInfo {
         quic.forEach((channel, served) -> {
             if (channel.localAddress() instanceof InetSocketAddress address && which.test(address)) {
                 served.close();
+                SocketCloser.close(channel);
             }
         });
     }
@@ -402,7 +403,7 @@ final class Listener implements ListenerInfo {
             }
             served.retire();
         } else if (channel != null) {
-            channel.close().awaitUninterruptibly();
+            SocketCloser.close(channel);
         }
     }
 

@@ -18,6 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.connection.AddressFamily;
+import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.transport.codec.Bytes;
 import org.rmqtt.transport.fixture.TestLoops;
@@ -105,6 +107,31 @@ class BindAddressTest {
             if (hasIpv6 && mechanism.equals("epoll")) {
                 assertThatIpv6CanHaveItsOwnListener(server, port);
             }
+        }
+    }
+
+    @Test
+    void aPortCanBeBoundAgainWhileTheLoopIsBusy() throws Exception {
+        TestLoops loops = new TestLoops("nio", 1);
+        AtomicBoolean isBusy = new AtomicBoolean(true);
+        try (Listening server = new Listening(loops, "addr", "0.0.0.0:0")) {
+            int port = server.listener.boundAddress().getPort();
+            keepBusy(loops.all().get(0), isBusy);
+            try {
+                server.listener.modify(Listening.settings("addr", "0.0.0.0:" + port, "address_family", "ipv4"));
+            } finally {
+                isBusy.set(false);
+            }
+
+            assertThat(server.listener.addressDescription()).isEqualTo("0.0.0.0:" + port + " (IPv4 only)");
+            connect("127.0.0.1", port);
+        }
+    }
+
+    /** A loop that always has a task selects only when its turn has lasted too long. */
+    private static void keepBusy(SessionLoop loop, AtomicBoolean isBusy) {
+        if (isBusy.get()) {
+            loop.execute(() -> keepBusy(loop, isBusy));
         }
     }
 
