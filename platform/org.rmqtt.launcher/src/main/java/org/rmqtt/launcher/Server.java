@@ -20,6 +20,7 @@ import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
+import org.osgi.service.condition.Condition;
 import org.rmqtt.launcher.startup.Preloader;
 import org.rmqtt.support.backup.FileTrees;
 import org.rmqtt.support.file.OwnerOnly;
@@ -31,6 +32,9 @@ final class Server implements AutoCloseable {
     /** The runtime registers it a moment after the listeners have opened. */
     private static final String STARTED =
             "(&(objectClass=org.osgi.service.condition.Condition)(osgi.condition.id=rmqtt.started))";
+
+    /** The condition that tells a component that its bundle is started only on request. */
+    private static final String LAUNCHER = "rmqtt.launcher";
 
     /** The runtime registers it before it starts the plug-ins. */
     private static final String BOOTING = "(objectClass=org.rmqtt.api.broker.PluginRegistry)";
@@ -74,6 +78,8 @@ final class Server implements AutoCloseable {
         // init has recreated the cache, in which Config Admin will store every setting
         OwnerOnly.restrictDirectory(cache);
         BundleContext context = framework.getBundleContext();
+        context.registerService(
+                Condition.class, Condition.INSTANCE, new Hashtable<>(Map.of(Condition.CONDITION_ID, LAUNCHER)));
         installation = new Installation(context, bundles);
         installation.installFirst(archive.tracksClasses());
         context.registerService(Runnable.class, this::installRest, new Hashtable<>(Map.of(INSTALLS, "rest")));

@@ -70,7 +70,7 @@ public final class ShippedPluginHost implements PluginHost {
         }
         Path data = dataDirectory == null ? temporaryDirectory : dataDirectory;
         registry = new ServiceRegistry(
-                Map.of("rmqtt.data.dir", data.toAbsolutePath().toString()));
+                Map.of("rmqtt.data.dir", data.toAbsolutePath().toString(), "rmqtt.version", "unknown"));
         services.forEach(this::register);
         registerFrameworkServices();
         CORE_COMPONENTS.forEach(name -> running.push(new Component(name, Map.of(), registry)));

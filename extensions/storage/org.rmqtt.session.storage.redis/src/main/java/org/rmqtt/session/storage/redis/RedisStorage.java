@@ -28,12 +28,13 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE,
         immediate = true,
         service = {},
-        // a container starts this bundle whatever the type is
+        // rmqttd starts this bundle on request, but a container does so whatever the type is
         reference =
                 @Reference(
                         name = "type",
                         service = Condition.class,
-                        target = "(&(" + Condition.CONDITION_ID + "=" + Journal.TYPE_CONDITION + ")(redis=true))"))
+                        target = "(|(osgi.condition.id=rmqtt.launcher)(&(osgi.condition.id=" + Journal.TYPE_CONDITION
+                                + ")(redis=true)))"))
 public final class RedisStorage {
     private static final Logger LOG = LoggerFactory.getLogger(RedisStorage.class);
     private static final Settings SETTINGS = new Settings("org.rmqtt.session.storage");
