@@ -5,7 +5,7 @@ ARG BASE=docker.io/library/debian:bookworm-slim
 FROM ${BASE} AS unpacked
 ARG TARGETARCH=amd64
 ADD rmqtt-*-linux-${TARGETARCH}.tar.gz /opt/
-RUN mv /opt/rmqtt-* /opt/rmqtt && rm -r /opt/rmqtt/sdk /opt/rmqtt/osgi
+RUN mv /opt/rmqtt-* /opt/rmqtt && rm -r /opt/rmqtt/sdk
 
 FROM ${BASE}
 # for the health check
