@@ -79,6 +79,11 @@ public interface Connection {
         return Optional.empty();
     }
 
+    /** The number of connections of this connection's listener that have no CONNACK yet; 0 if it is unknown. */
+    default int pendingHandshakes() {
+        return 0;
+    }
+
     /** Whether the client has closed its side of the connection, and has sent nothing that is still to be handled. */
     default boolean isAbandoned() {
         return false;

@@ -166,13 +166,17 @@ final class ConnectFlow {
             return;
         }
         connection.pauseReading();
+        Runnable next = () -> withSlot(this::authenticate);
+        if (contexts.batcher(connection.loop()).defer(connection.pendingHandshakes(), next)) {
+            return;
+        }
         if (!connection.info().isInner()
                 && (services().node().incarnation() < BrokerState.FIRST_STANDALONE_INDEX
                         || services().registry().get(clientId) != null)) {
             // the end of the stream may be right behind the CONNECT
-            connection.loop().afterInput(() -> withSlot(this::authenticate));
+            connection.loop().afterInput(next);
         } else {
-            withSlot(this::authenticate);
+            next.run();
         }
     }
 

@@ -2,6 +2,7 @@ package org.rmqtt.core.client;
 
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ConnectionHandler;
@@ -14,6 +15,7 @@ import org.rmqtt.core.session.LoopContext;
 public final class LoopContexts implements ConnectionGate {
     private final LoopContext[] all;
     private final LoopConnections[] connections;
+    private final ConnectBatcher[] batchers;
     private final ConnectLimits limits;
     private final NodeAccess access;
     private final AdmissionWatch admissions = new AdmissionWatch();
@@ -27,6 +29,9 @@ public final class LoopContexts implements ConnectionGate {
         this.access = access;
         this.all = connections.stream().map(LoopConnections::context).toArray(LoopContext[]::new);
         this.connections = connections.toArray(LoopConnections[]::new);
+        this.batchers = Stream.of(all)
+                .map(context -> new ConnectBatcher(context.loop(), all.length, context.env()::nanoTime))
+                .toArray(ConnectBatcher[]::new);
         this.limits = limits;
         this.heldPacketBudget = new HeldPacketBudget(all[0].env().maxHeapBytes());
         this.proposals = new ProposalWindow(all[0].env().batchLimit(ProposalWindow.CAPACITY));
@@ -58,6 +63,10 @@ public final class LoopContexts implements ConnectionGate {
 
     LoopConnections connections(SessionLoop loop) {
         return connections[loop.index()];
+    }
+
+    ConnectBatcher batcher(SessionLoop loop) {
+        return batchers[loop.index()];
     }
 
     ProposalWindow proposals() {

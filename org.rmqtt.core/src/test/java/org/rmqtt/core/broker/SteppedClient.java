@@ -63,6 +63,9 @@ public final class SteppedClient implements Connection {
     /** Runs before each message is written. */
     Runnable beforeMessage = () -> {};
 
+    /** What its listener reports. */
+    int pendingHandshakes;
+
     private final Queue<MqttPacket> unread = new ArrayDeque<>();
     private final SessionLoop loop;
     public final ConnectionHandler handler;
@@ -200,6 +203,11 @@ public final class SteppedClient implements Connection {
     public void resumeReading() {
         isPaused = false;
         loop.execute(this::read);
+    }
+
+    @Override
+    public int pendingHandshakes() {
+        return pendingHandshakes;
     }
 
     @Override

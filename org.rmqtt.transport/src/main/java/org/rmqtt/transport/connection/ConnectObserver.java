@@ -12,4 +12,7 @@ public interface ConnectObserver {
 
     /** The connection is refused. Only the first reason counts. */
     void onRefused(String reason);
+
+    /** The number of connections of the listener that have no CONNACK yet. */
+    int pendingHandshakes();
 }

@@ -474,6 +474,11 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     @Override
+    public int pendingHandshakes() {
+        return observer.pendingHandshakes();
+    }
+
+    @Override
     public boolean isAbandoned() {
         return isClosed || inbound.isExhausted();
     }

@@ -240,6 +240,11 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
         }
     }
 
+    @Override
+    public int pendingHandshakes() {
+        return listener.admission().halfOpen().size();
+    }
+
     private void open() {
         if (!settings.coalescesTlsPackets()) {
             TlsRecords.separatePackets(channel);

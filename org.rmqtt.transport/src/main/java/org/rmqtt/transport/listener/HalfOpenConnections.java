@@ -44,11 +44,15 @@ final class HalfOpenConnections {
     synchronized Entry add(InetAddress address, long nowNanos, Runnable onEvicted) {
         Entry entry = new Entry(address, nowNanos, onEvicted);
         unranked.add(entry);
-        int remaining = queue.size() + unranked.size() > limit ? 0 : MAX_UNRANKED;
+        int remaining = size() > limit ? 0 : MAX_UNRANKED;
         while (unranked.size() > remaining) {
             unranked.iterator().next().rank();
         }
         return entry;
+    }
+
+    synchronized int size() {
+        return queue.size() + unranked.size();
     }
 
     /** Evicts the oldest connection if its handshake has stalled, and returns whether it did. */

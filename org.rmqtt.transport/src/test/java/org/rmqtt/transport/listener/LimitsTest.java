@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.overload.ClientSource;
 import org.rmqtt.api.overload.FairSlots;
@@ -46,6 +47,22 @@ class LimitsTest {
                 fourth.connect(MqttVersion.V5);
             }
             second.close();
+        }
+    }
+
+    @Test
+    void countsTheConnectionsWithoutConnAck() throws Exception {
+        try (Listening server = new Listening(new TestLoops("nio", 1));
+                TestClient first = new TestClient(server.listener.boundAddress());
+                TestClient second = new TestClient(server.listener.boundAddress())) {
+            Connection connection = server.gate.take().connection();
+            server.gate.take();
+            EventLoop loop = connection.loop().unwrap(EventLoop.class);
+            assertThat(loop.submit(connection::pendingHandshakes).get()).isEqualTo(2);
+            second.connect(MqttVersion.V5);
+            assertThat(loop.submit(connection::pendingHandshakes).get()).isEqualTo(1);
+            first.connect(MqttVersion.V5);
+            assertThat(loop.submit(connection::pendingHandshakes).get()).isZero();
         }
     }
 
