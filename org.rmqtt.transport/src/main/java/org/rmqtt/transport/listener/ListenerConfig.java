@@ -205,6 +205,26 @@ import org.rmqtt.api.config.Takes;
     @Takes(change = NEW)
     String key() default "";
 
+    /** Path of a second certificate chain, for clients that support ECDSA; empty for none. */
+    @AttributeDefinition(
+            name = "ecdsa_cert",
+            description =
+                    "Path of a second certificate chain with an ECDSA P-256 key, for tls and wss listeners. Clients "
+                            + "that support it get it instead of `cert`. It must have the CA and the names of `cert`.",
+            required = false)
+    @Takes(change = NEW)
+    String ecdsa__cert() default "";
+
+    /** Path of the private key of the second certificate; empty if it is in the file of that certificate. */
+    @AttributeDefinition(
+            name = "ecdsa_key",
+            description =
+                    "Path of the private key of `ecdsa_cert`; empty if it is in that file. `key_password` applies "
+                            + "to it too.",
+            required = false)
+    @Takes(change = NEW)
+    String ecdsa__key() default "";
+
     /** Password of the private key or of the PKCS#12 file. */
     @AttributeDefinition(
             name = "key_password",

@@ -23,6 +23,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.Network;
 import org.rmqtt.api.tls.TlsAlgorithms;
 import org.rmqtt.transport.proxy.TrustedProxies;
+import org.rmqtt.transport.tls.EcdsaFiles;
 import org.rmqtt.transport.tls.RevocationSource;
 import org.rmqtt.transport.tls.TlsSettings;
 import org.rmqtt.transport.websocket.WebSocketStage;
@@ -85,7 +86,7 @@ final class ListenerSettingsParser {
                 config.proxy__protocol() && kind != ListenerKind.QUIC
                         ? parseDuration(config.proxy__protocol__timeout())
                         : null,
-                kind.isSecure() ? tls() : null,
+                kind.isSecure() ? tls(kind) : null,
                 config.tls__coalesce__packets(),
                 new WebSocketStage.Paths(
                         webSocketPath(), config.ws__health__path().strip()),
@@ -154,7 +155,7 @@ final class ListenerSettingsParser {
         return path;
     }
 
-    private TlsSettings tls() {
+    private TlsSettings tls(ListenerKind kind) {
         return new TlsSettings(
                 file("cert", config.cert()),
                 file("key", config.key()),
@@ -164,7 +165,17 @@ final class ListenerSettingsParser {
                 config.cross__certificate(),
                 config.collect__cert__info(),
                 config.ticket__secret__file().isBlank() ? null : Path.of(config.ticket__secret__file()),
-                TlsAlgorithms.of(List.of(config.tls__versions()), List.of(config.ciphers())));
+                TlsAlgorithms.of(List.of(config.tls__versions()), List.of(config.ciphers())),
+                // the QUIC library does not tell what a client offers
+                kind == ListenerKind.QUIC ? null : ecdsa());
+    }
+
+    private EcdsaFiles ecdsa() {
+        if (config.ecdsa__cert().isBlank()) {
+            return null;
+        }
+        Path certificate = Path.of(config.ecdsa__cert());
+        return new EcdsaFiles(certificate, config.ecdsa__key().isBlank() ? certificate : Path.of(config.ecdsa__key()));
     }
 
     private RevocationSource revocations() {

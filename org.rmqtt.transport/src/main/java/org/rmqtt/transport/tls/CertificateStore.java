@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate of one listener, read again when its files change. Files that cannot be used leave the one before in
+ * The certificates of one listener, read again when their files change. Files that cannot be used leave the one before in
  * force. Reading happens on a thread of its own, because it blocks. Thread-safe.
  */
 public final class CertificateStore implements AutoCloseable {
@@ -33,6 +34,7 @@ public final class CertificateStore implements AutoCloseable {
     private final Revocations revocations;
     private final BiFunction<KeyMaterial, TlsSettings, SslContext> builder;
     private final ScheduledExecutorService watcher;
+    private final Optional<EcdsaCertificate> ecdsa;
     private volatile SslContext context;
     private volatile SslContext fragmentingContext;
     private volatile X509Certificate firstToExpire;
@@ -40,6 +42,7 @@ public final class CertificateStore implements AutoCloseable {
     private volatile Runnable onRevocation = () -> {};
     private volatile String certificateFailure = "";
     private volatile List<String> revocationProblems = List.of();
+    private KeyMaterial primary;
     private List<X509Certificate> authorities;
     private final FileWatch files;
 
@@ -66,6 +69,7 @@ public final class CertificateStore implements AutoCloseable {
         this.listener = listener;
         this.settings = settings;
         this.revocations = revocations;
+        this.ecdsa = Optional.ofNullable(settings.ecdsa()).map(any -> new EcdsaCertificate(listener, settings));
         this.files = new FileWatch(settings.files());
         files.markRead();
         try {
@@ -73,6 +77,7 @@ public final class CertificateStore implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
+        reloadEcdsa();
         this.watcher = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "rmqtt-certificates-" + listener);
             thread.setDaemon(true);
@@ -103,6 +108,9 @@ public final class CertificateStore implements AutoCloseable {
         if (!failure.isEmpty()) {
             alarms.add(new AlarmSource.Condition(AlarmKind.CERTIFICATE, listener + " reload", failure));
         }
+        ecdsa.flatMap(second -> second.problem(now))
+                .ifPresent(text ->
+                        alarms.add(new AlarmSource.Condition(AlarmKind.CERTIFICATE, listener + " ECDSA", text)));
         List<String> problems = new ArrayList<>(revocationProblems);
         problems.addAll(revocations.expired(settings, now));
         if (!problems.isEmpty()) {
@@ -152,24 +160,35 @@ public final class CertificateStore implements AutoCloseable {
         return settings;
     }
 
-    /** The context for new connections. */
+    /** The context of the primary certificate. */
     public SslContext context() {
         return context;
     }
 
-    /** The context for new connections that request a maximum fragment length. */
-    SslContext fragmentingContext() {
-        return fragmentingContext;
+    /** The context for a new connection. */
+    SslContext contextFor(ClientHello hello) {
+        SslContext preferred = ecdsa.isPresent() ? ecdsa.get().contextFor(hello, Instant.now()) : null;
+        if (preferred != null) {
+            return preferred;
+        }
+        return hello.maxFragmentLength() == 0 ? context : fragmentingContext;
     }
 
-    /** When the first certificate of the chain in force ends. */
+    private X509Certificate firstServedToExpire() {
+        X509Certificate first = firstToExpire;
+        return ecdsa.flatMap(second -> second.firstToExpire(Instant.now()))
+                .filter(second -> second.getNotAfter().before(first.getNotAfter()))
+                .orElse(first);
+    }
+
+    /** When the first certificate of the chains in force ends. */
     public Instant end() {
-        return firstToExpire.getNotAfter().toInstant();
+        return firstServedToExpire().getNotAfter().toInstant();
     }
 
     /** When the validity of that certificate began. */
     public Instant start() {
-        return firstToExpire.getNotBefore().toInstant();
+        return firstServedToExpire().getNotBefore().toInstant();
     }
 
     /** Once the listener is open, a CRL that cannot be read does not keep a new certificate from being used. */
@@ -179,6 +198,7 @@ public final class CertificateStore implements AutoCloseable {
         List<X509Certificate> trusted = settings.trusted(own);
         SslContext fragmenting = TlsContexts.fragmenting(fresh, own, settings, trusted);
         readRevocations(trusted, isOpening);
+        primary = own;
         authorities = trusted;
         own.warnings(Instant.now())
                 .forEach(warning -> LOG.warn("Listener {}: {}: {}", listener, settings.certificate(), warning));
@@ -219,6 +239,11 @@ public final class CertificateStore implements AutoCloseable {
             LOG.error("{}", certificateFailure);
             refreshRevocations();
         }
+        reloadEcdsa();
+    }
+
+    private void reloadEcdsa() {
+        ecdsa.ifPresent(second -> second.reload(primary, authorities));
     }
 
     @Override

@@ -46,7 +46,8 @@ final class PublicChains {
         }
     }
 
-    private static int pathLength(List<X509Certificate> chain) {
+    /** How many certificates at the start of a chain are each followed by their issuer, plus one. */
+    static int pathLength(List<X509Certificate> chain) {
         int length = 1;
         while (length < chain.size()
                 && chain.get(length)

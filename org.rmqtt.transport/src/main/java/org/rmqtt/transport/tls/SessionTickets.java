@@ -1,5 +1,6 @@
 package org.rmqtt.transport.tls;
 
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslServerSessionContext;
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.netty.handler.ssl.SslContext;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
 final class SessionTickets {
     private static final Logger LOG = LoggerFactory.getLogger(SessionTickets.class);
     private static final String HMAC = "HmacSHA384";
+    private static final String IGNORED =
+            "Ignoring ticket_secret_file {}: this listener uses the JDK's TLS provider, which cannot share session ticket keys";
     private static final int LEAST_BYTES = 32;
     private static final int MOST_BYTES = 4096;
 
@@ -41,9 +44,12 @@ final class SessionTickets {
     static void share(SslContext context, Path file, List<X509Certificate> trusted) {
         byte[] secret = read(file);
         if (!(context.sessionContext() instanceof OpenSslServerSessionContext sessions)) {
-            LOG.warn(
-                    "Ignoring ticket_secret_file {}: this listener uses the JDK's TLS provider, which cannot share session ticket keys",
-                    file);
+            if (OpenSsl.isAvailable()) {
+                LOG.warn(IGNORED, file);
+            } else {
+                // rmqttd init sets the key on every platform, and no setting can help on this one
+                LOG.info(IGNORED, file);
+            }
             return;
         }
         // Netty's default depends on the listener's certificate, and nodes may have different ones

@@ -35,12 +35,16 @@ final class TlsContexts {
      * @throws IllegalArgumentException if something cannot be used; the message names the file
      */
     static SslContext build(KeyMaterial own, TlsSettings settings) {
+        return build(own, settings, settings.trusted(own));
+    }
+
+    /** The same with the client CAs given, which are those of the listener's primary certificate. */
+    static SslContext build(KeyMaterial own, TlsSettings settings, List<X509Certificate> trusted) {
         String algorithm = own.key().getAlgorithm();
         if (algorithm.equals("DSA")) {
             throw new IllegalArgumentException(
                     settings.key() + " is a DSA key, which clients no longer accept; use an RSA, EC or Ed25519 key");
         }
-        List<X509Certificate> trusted = settings.trusted(own);
         TlsAlgorithms offered = settings.algorithms();
         // BoringSSL cannot restrict the suites of TLS 1.3
         boolean boring = OpenSsl.isAvailable()

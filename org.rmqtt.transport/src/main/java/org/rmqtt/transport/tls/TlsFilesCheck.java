@@ -2,6 +2,8 @@ package org.rmqtt.transport.tls;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.tls.FileChecks;
@@ -27,6 +29,24 @@ public final class TlsFilesCheck {
         if (!settings.text("kind").equals("quic")) {
             checks.read("ticket_secret_file", SessionTickets::read);
         }
-        return checks.findings();
+        if (tls.ecdsa() == null) {
+            return checks.findings();
+        }
+        checks.identity("ecdsa_cert", "ecdsa_key", "key_password");
+        return Stream.concat(checks.findings().stream(), pairing(settings.path() + "ecdsa_cert", tls).stream())
+                .toList();
+    }
+
+    /** Only a warning, so that it does not keep a new {@code cert} from being applied. */
+    private static Optional<Finding> pairing(String key, TlsSettings tls) {
+        try {
+            return EcdsaPairing.problem(
+                            KeyMaterial.read(tls.certificate(), tls.key(), tls.keyPassword()),
+                            KeyMaterial.read(
+                                    tls.ecdsa().certificate(), tls.ecdsa().key(), tls.keyPassword()))
+                    .map(problem -> new Finding(key, Finding.Kind.WARNING, key + " is not used: " + problem));
+        } catch (IllegalArgumentException alreadyFound) {
+            return Optional.empty();
+        }
     }
 }

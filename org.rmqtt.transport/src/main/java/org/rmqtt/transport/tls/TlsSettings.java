@@ -20,6 +20,7 @@ import org.rmqtt.api.tls.TlsAlgorithms;
  * @param collectDetails whether details of clients' certificates are kept
  * @param ticketSecret what the keys of session tickets stem from; null for keys of this listener alone
  * @param algorithms the versions and cipher suites
+ * @param ecdsa a second certificate, whose key has the same password; null for none
  */
 public record TlsSettings(
         Path certificate,
@@ -30,7 +31,8 @@ public record TlsSettings(
         boolean requireClient,
         boolean collectDetails,
         Path ticketSecret,
-        TlsAlgorithms algorithms) {
+        TlsAlgorithms algorithms,
+        EcdsaFiles ecdsa) {
     /**
      * Reads who may issue the certificates of clients; nobody if they need none.
      *
@@ -52,11 +54,28 @@ public record TlsSettings(
         return own.chain();
     }
 
+    /** These settings with the second certificate in place of the first. */
+    TlsSettings ofEcdsa() {
+        return new TlsSettings(
+                ecdsa.certificate(),
+                ecdsa.key(),
+                keyPassword,
+                clientAuthorities,
+                revocations,
+                requireClient,
+                collectDetails,
+                ticketSecret,
+                algorithms,
+                null);
+    }
+
     /** All files that are read. */
     List<Path> files() {
         return Stream.of(
                         certificate,
                         key,
+                        ecdsa == null ? null : ecdsa.certificate(),
+                        ecdsa == null ? null : ecdsa.key(),
                         clientAuthorities,
                         ticketSecret,
                         revocations == null ? null : revocations.file())

@@ -48,15 +48,13 @@ public final class TlsStage extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         ctx.pipeline().addBefore(ctx.name(), null, alerts);
-        ctx.pipeline().addBefore(ctx.name(), null, new ClientHelloReader(length -> addTls(ctx, length)));
+        ctx.pipeline().addBefore(ctx.name(), null, new ClientHelloReader(hello -> addTls(ctx, hello)));
     }
 
-    private void addTls(ChannelHandlerContext ctx, int maxFragmentLength) {
-        SslHandler tls;
-        if (maxFragmentLength == 0) {
-            tls = certificates.context().newHandler(ctx.alloc());
-        } else {
-            tls = certificates.fragmentingContext().newHandler(ctx.alloc());
+    private void addTls(ChannelHandlerContext ctx, ClientHello hello) {
+        SslHandler tls = certificates.contextFor(hello).newHandler(ctx.alloc());
+        int maxFragmentLength = hello.maxFragmentLength();
+        if (maxFragmentLength != 0) {
             // the JDK would otherwise derive its input limit from the fragment length, without the padding of TLS 1.3
             SSLParameters parameters = tls.engine().getSSLParameters();
             parameters.setMaximumPacketSize(tls.engine().getSession().getPacketBufferSize());

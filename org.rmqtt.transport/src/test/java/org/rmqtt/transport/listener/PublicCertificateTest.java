@@ -67,7 +67,8 @@ class PublicCertificateTest {
     }
 
     private TlsSettings settings(Path clientCas, boolean requiresClient) {
-        return new TlsSettings(file(), file(), "", clientCas, null, requiresClient, false, null, TlsAlgorithms.DEFAULT);
+        return new TlsSettings(
+                file(), file(), "", clientCas, null, requiresClient, false, null, TlsAlgorithms.DEFAULT, null);
     }
 
     private CertificateStore open(TlsSettings settings) {

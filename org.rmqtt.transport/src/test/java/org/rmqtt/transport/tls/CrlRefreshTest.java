@@ -134,7 +134,8 @@ class CrlRefreshTest {
                 true,
                 false,
                 null,
-                TlsAlgorithms.DEFAULT);
+                TlsAlgorithms.DEFAULT,
+                null);
         store = new CertificateStore("tls.test", settings, revocations, NEVER);
     }
 

@@ -35,7 +35,16 @@ class HandshakeFailureTest {
         SslContext context = TlsContexts.build(
                 new KeyMaterial(own.getKeyPair().getPrivate(), List.of(own.getCertificate())),
                 new TlsSettings(
-                        null, null, "", directory.resolve("ca.pem"), null, true, false, null, TlsAlgorithms.DEFAULT));
+                        null,
+                        null,
+                        "",
+                        directory.resolve("ca.pem"),
+                        null,
+                        true,
+                        false,
+                        null,
+                        TlsAlgorithms.DEFAULT,
+                        null));
         SslHandler handler = context.newHandler(ByteBufAllocator.DEFAULT);
         EmbeddedChannel server = new EmbeddedChannel(handler, new ChannelInboundHandlerAdapter() {
             @Override
