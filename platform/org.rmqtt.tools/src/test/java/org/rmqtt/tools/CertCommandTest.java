@@ -74,6 +74,10 @@ class CertCommandTest {
                 List.of(nodes),
                 installDir,
                 Optional.empty());
+        install(directory, setup);
+    }
+
+    private static void install(Path directory, Setup setup) throws IOException {
         new Installer(setup, (file, user, password) -> Files.writeString(file, user + ":hash\n"))
                 .install(directory, new PrintStream(OutputStream.nullOutputStream(), true, UTF_8));
     }
@@ -155,6 +159,102 @@ class CertCommandTest {
 
         Files.delete(root.resolve("crl.pem"));
         assertThat(cert(2, "revoke DIR server")).contains("crl.pem is missing");
+    }
+
+    /** The ECDSA certificate beside {@code NAME.pem}, which must match its key and have the same names. */
+    private X509Certificate ecdsa(String name) throws Exception {
+        X509Certificate second = KeyMaterial.read(
+                        root.resolve(name + "-ecdsa.pem"), root.resolve(name + "-ecdsa.key"), "")
+                .chain()
+                .get(0);
+        second.verify(certificate("ca.pem").getPublicKey());
+        assertThat(second.getPublicKey().getAlgorithm()).isEqualTo("EC");
+        assertThat(second.getSubjectAlternativeNames())
+                .containsExactlyElementsOf(certificate(name + ".pem").getSubjectAlternativeNames());
+        return second;
+    }
+
+    @Test
+    void bothCertificatesOfAServerAreRenewedAndRevokedTogether() throws Exception {
+        init();
+        assertThat(root.resolve("rmqtt.toml"))
+                .content()
+                .contains("listener.defaults.ecdsa_key = \"" + root.resolve("server-ecdsa.key"));
+        X509Certificate first = ecdsa("server");
+
+        assertThat(cert(0, "renew DIR server --host fd00::3")).doesNotContain("ecdsa_cert");
+        X509Certificate second = ecdsa("server");
+        assertThat(second.getPublicKey()).isEqualTo(first.getPublicKey());
+
+        cert(0, "renew DIR server --new-key");
+        X509Certificate third = ecdsa("server");
+        assertThat(third.getPublicKey()).isNotEqualTo(first.getPublicKey());
+
+        cert(0, "revoke DIR server");
+        assertThat(List.of(first, second, third)).allMatch(Pem.readCrl(root.resolve("crl.pem"))::isRevoked);
+    }
+
+    @Test
+    void renewalAddsTheEcdsaCertificateToADirectoryOfAnEarlierReleaseButDoesNotEnableIt() throws Exception {
+        init();
+        Files.delete(root.resolve("server-ecdsa.pem"));
+        assertThat(cert(2, "renew DIR server")).contains("server-ecdsa.key has no certificate");
+        Files.delete(root.resolve("server-ecdsa.key"));
+        Path toml = root.resolve("rmqtt.toml");
+        String earlier = Files.readString(toml).replaceAll(".*ecdsa_.*\\R", "");
+        Files.writeString(toml, earlier);
+
+        assertThat(cert(0, "renew DIR server"))
+                .contains("listener.defaults.ecdsa_cert = \"" + root.resolve("server-ecdsa.pem"));
+
+        ecdsa("server");
+        assertThat(toml).hasContent(earlier);
+    }
+
+    @Test
+    void onlyAServerWhoseKeyIsGeneratedHereGetsAnEcdsaCertificate() throws Exception {
+        init();
+        csr("rsa");
+        cert(0, "issue DIR server remote --csr DIR/rsa.csr");
+        cert(0, "renew DIR remote");
+        cert(0, "issue DIR device pump");
+        cert(0, "renew DIR pump");
+        assertThat(root.resolve("certs")).isDirectoryNotContaining("glob:**-ecdsa.*");
+
+        assertThat(cert(0, "issue DIR server edge")).contains("listener.defaults.ecdsa_cert");
+        Files.delete(root.resolve("certs/edge.pem"));
+        cert(0, "renew DIR edge");
+
+        ecdsa("certs/edge");
+        assertThat(certificate("certs/edge.pem").getPublicKey().getAlgorithm()).isEqualTo("RSA");
+    }
+
+    @Test
+    void aRevokedEcdsaKeyIsNotCertifiedAgain() throws Exception {
+        init();
+        csr("rsa");
+        cert(0, "issue DIR server edge");
+        cert(0, "revoke DIR edge");
+        Files.delete(root.resolve("certs/edge.pem"));
+        Files.delete(root.resolve("certs/edge.key"));
+        cert(0, "issue DIR server edge --csr DIR/rsa.csr");
+
+        assertThat(cert(2, "renew DIR edge")).contains("edge-ecdsa.pem is revoked");
+    }
+
+    @Test
+    void besideAPublicCertificateOnlyTheListenerForDevicesUsesTheEcdsaCertificate() throws Exception {
+        Optional<Path> none = Optional.empty();
+        install(
+                root,
+                new Setup(List.of("mqtt"), "a", none, none, "file://a", List.of(), root, Optional.of("https://a")));
+
+        cert(0, "listen DIR");
+
+        assertThat(root.resolve("rmqtt.toml"))
+                .content()
+                .contains("devices.ecdsa_cert", "devices.ecdsa_key")
+                .doesNotContain("defaults.ecdsa_cert");
     }
 
     @Test
@@ -303,6 +403,8 @@ class CertCommandTest {
 
         assertThat(cert(0, "issue DIR node c")).contains("valid for mqtt, localhost, 127.0.0.1, c.");
         assertThat(cert(0, "renew DIR c --host d")).contains("127.0.0.1, c, d.");
+        ecdsa("a/server");
+        ecdsa("c/server");
         assertThat(cert(0, "issue DIR device pump")).contains("-p 9000").doesNotContain("cert listen");
         assertThat(cert(0, "revoke DIR pump")).contains("Copy crl.pem from " + root.resolve("b") + " to /srv/rmqtt");
         for (String node : List.of("a", "b", "c")) {
@@ -320,7 +422,8 @@ class CertCommandTest {
 
         cert(0, "revoke DIR b");
 
-        assertThat(cert(0, "list DIR")).containsPattern("a +server +valid.*\\Rb +server +revoked");
+        assertThat(cert(0, "list DIR"))
+                .containsPattern("a +server +valid.*\\Ra +ecdsa +valid.*\\Rb +server +revoked.*\\Rb +ecdsa +revoked");
         assertThat(cert(0, "renew DIR a")).contains("valid for mqtt, a, localhost, 127.0.0.1.");
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,9 +50,22 @@ class InitIT {
             assertThat(Tools.run(directory, "sh", "-c", publish)).contains("received PUBACK");
             assertThat(Tools.run(directory, "sh", "-c", publish.replace("-P ", "-P x") + " || true"))
                     .contains("Connection Refused");
+            choosesTheCertificateByTheClientsOffer(port);
             retainsTheDeviceListOfALargeZigbeeNetwork(publish);
             assertThat(broker.output()).doesNotContain("WARN", "ERROR");
             admitsDevicesBesidePasswordUsersUntilTheyAreRevoked(broker, publish);
+        }
+    }
+
+    private void choosesTheCertificateByTheClientsOffer(int port) throws Exception {
+        String client =
+                "openssl s_client -brief -CAfile 'my config/ca.pem' -connect 127.0.0.1:" + port + " </dev/null ";
+        for (String options : List.of("-tls1_3", "-tls1_2", "-tls1_2 -maxfraglen 512")) {
+            assertThat(attempt(client + options)).contains("Signature type: ECDSA", "Verification: OK");
+        }
+        for (String options : List.of(
+                "-sigalgs rsa_pss_rsae_sha256", "-tls1_2 -cipher aRSA", "-tls1_2 -cipher aRSA -maxfraglen 512")) {
+            assertThat(attempt(client + options)).contains("Signature type: RSA", "Verification: OK");
         }
     }
 

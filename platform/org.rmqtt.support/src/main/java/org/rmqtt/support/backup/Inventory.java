@@ -32,6 +32,8 @@ public final class Inventory {
             "crl.pem",
             "server.pem",
             "server.key",
+            "server-ecdsa.pem",
+            "server-ecdsa.key",
             "issued",
             "certs");
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.tls.SubjectNames;
 import org.rmqtt.tools.init.Installer;
 import org.rmqtt.tools.init.PrivateFiles;
+import org.rmqtt.tools.init.Setup;
 import org.rmqtt.tools.x509.LocalCa;
 import org.rmqtt.tools.x509.Pem;
 
@@ -83,6 +84,12 @@ final class CaDirectory {
                 certificateFile.getFileName().toString().replaceFirst("pem$", "key"));
     }
 
+    /** The second certificate of a server. The file need not exist. */
+    static Path ecdsaFile(Path certificateFile) {
+        return certificateFile.resolveSibling(
+                certificateFile.getFileName().toString().replaceFirst("\\.pem$", "-ecdsa.pem"));
+    }
+
     Path archiveFile(Issued issued) {
         return Installer.archiveFile(root, DeviceNames.fileName(issued.name()), issued.certificate());
     }
@@ -91,18 +98,28 @@ final class CaDirectory {
         return home.equals(root) ? SINGLE_NODE : home.getFileName().toString();
     }
 
-    /** The certificates that the nodes use, as far as this CA has issued them. */
+    /** The primary certificates that the nodes use, as far as this CA has issued them. */
     List<Issued> ofNodes() throws IOException {
+        return ofNodes(SERVER_FILE);
+    }
+
+    /** The same with their ECDSA certificates. */
+    List<Issued> allOfNodes() throws IOException {
+        return Stream.concat(ofNodes().stream(), ofNodes(Setup.ECDSA_FILE).stream())
+                .toList();
+    }
+
+    private List<Issued> ofNodes(String fileName) throws IOException {
         List<Issued> found = new ArrayList<>();
         for (Path home : homes()) {
-            if (Files.exists(home.resolve(SERVER_FILE))) {
-                found.add(new Issued(nameOf(home), Pem.readCertificate(home.resolve(SERVER_FILE))));
+            if (Files.exists(home.resolve(fileName))) {
+                found.add(new Issued(nameOf(home), Pem.readCertificate(home.resolve(fileName))));
             }
         }
         return found.stream().filter(this::isOwn).toList();
     }
 
-    /** Sorted by name, and then from the oldest to the newest. */
+    /** Sorted by name, with the ECDSA certificates of a server last, and then from the oldest to the newest. */
     List<Issued> all() throws IOException {
         Set<Issued> found = new LinkedHashSet<>();
         for (Path directory : children(root.resolve(ISSUED))) {
@@ -112,9 +129,10 @@ final class CaDirectory {
                 }
             }
         }
-        found.addAll(ofNodes());
+        found.addAll(allOfNodes());
         return found.stream()
                 .sorted(Comparator.comparing(Issued::name)
+                        .thenComparing(Issued::isEcdsa)
                         .thenComparing(each -> each.certificate().getNotBefore().toInstant()))
                 .toList();
     }

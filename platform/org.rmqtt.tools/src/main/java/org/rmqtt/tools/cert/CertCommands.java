@@ -100,8 +100,65 @@ public final class CertCommands implements Closeable {
         Issued issued = sign(name, hosts, key, options);
         files.put(directory.archiveFile(issued), Pem.of(issued.certificate()));
         files.put(file, Pem.of(issued.certificate()));
+        if (options.csr().isEmpty() && needsEcdsa(issued)) {
+            files.putAll(ecdsaFiles(issued, file, Optional.empty(), options));
+        }
         directory.files().create(files, List.of());
-        report(issued, file);
+        report(issued, file, files.containsKey(CaDirectory.ecdsaFile(file)));
+    }
+
+    private static boolean needsEcdsa(Issued issued) {
+        return !issued.isDevice()
+                && issued.certificate().getPublicKey().getAlgorithm().equals("RSA");
+    }
+
+    /** The files of a server's second certificate, in the order to write them. Without a key, it gets a new one. */
+    private Map<Path, String> ecdsaFiles(Issued primary, Path primaryFile, Optional<PublicKey> key, CertOptions options)
+            throws IOException, GeneralSecurityException {
+        Path file = CaDirectory.ecdsaFile(primaryFile);
+        KeyPair newKeys = LocalCa.newEcdsaKeys();
+        Issued issued = new Issued(
+                primary.name(), ca.issueEcdsa(primary.hosts(), key.orElse(newKeys.getPublic()), options.days()));
+        Map<Path, String> files = new LinkedHashMap<>();
+        files.put(directory.archiveFile(issued), Pem.of(issued.certificate()));
+        if (key.isEmpty()) {
+            files.put(CaDirectory.keyFile(file), Pem.of(newKeys.getPrivate()));
+        }
+        files.put(file, Pem.of(issued.certificate()));
+        return files;
+    }
+
+    /**
+     * Renews the second certificate of a server, or issues one that an earlier release has not. A server whose key is not stored here gets
+     * no new key.
+     *
+     * @return whether the server has one now
+     */
+    private boolean renewEcdsa(Issued primary, Path primaryFile, CertOptions options, boolean hasNewKey)
+            throws IOException, GeneralSecurityException {
+        Path file = CaDirectory.ecdsaFile(primaryFile);
+        boolean hasFile = !primary.isDevice() && Files.exists(file);
+        if (!hasFile && !(needsEcdsa(primary) && (hasNewKey || Files.exists(CaDirectory.keyFile(primaryFile))))) {
+            return false;
+        }
+        Optional<PublicKey> key = Optional.empty();
+        if (hasFile) {
+            Issued old = new Issued(primary.name(), Pem.readCertificate(file));
+            require(
+                    unrevoked(old.name()).contains(old),
+                    file + " is revoked, or this CA has not issued it for " + old.name()
+                            + "; move it and its key away");
+            directory.files().put(directory.archiveFile(old), Pem.of(old.certificate()));
+            key = Optional.of(old.certificate().getPublicKey()).filter(any -> !hasNewKey);
+        } else {
+            Path keyFile = CaDirectory.keyFile(file);
+            require(hasNewKey || Files.notExists(keyFile), keyFile + " has no certificate; move it away");
+        }
+        for (Map.Entry<Path, String> each :
+                ecdsaFiles(primary, primaryFile, key, options).entrySet()) {
+            directory.files().put(each.getKey(), each.getValue());
+        }
+        return true;
     }
 
     /** Replaces a certificate by a new one for the same key, a new key, or that of a CSR. The old one stays valid. */
@@ -109,7 +166,8 @@ public final class CertCommands implements Closeable {
             throws IOException, GeneralSecurityException {
         require(!hasNewKey || options.csr().isEmpty(), "--new-key and --csr exclude each other");
         requireKnown(name);
-        List<Issued> unrevoked = unrevoked(name);
+        List<Issued> unrevoked =
+                unrevoked(name).stream().filter(each -> !each.isEcdsa()).toList();
         require(!unrevoked.isEmpty(), name + " is revoked; issue a certificate with a new key");
         Path file = directory.certificateFile(name);
         Issued old =
@@ -120,6 +178,8 @@ public final class CertCommands implements Closeable {
                 ? requestedKey(options.csr().get(), file)
                 : newKeys.map(KeyPair::getPublic).orElse(old.certificate().getPublicKey());
         Issued renewed = sign(name, old.isDevice() ? List.of() : SharedKeys.ownHosts(old, directory), key, options);
+        // first, because a listener does not use an ECDSA certificate that lacks a name of the other one
+        boolean hasEcdsa = renewEcdsa(renewed, file, options, hasNewKey);
         for (Issued each : List.of(old, renewed)) {
             directory.files().put(directory.archiveFile(each), Pem.of(each.certificate()));
         }
@@ -129,7 +189,7 @@ public final class CertCommands implements Closeable {
                     .put(CaDirectory.keyFile(file), Pem.of(newKeys.get().getPrivate()));
         }
         directory.files().put(file, Pem.of(renewed.certificate()));
-        report(renewed, file);
+        report(renewed, file, hasEcdsa);
         List<String> dropped = old.hosts().stream()
                 .filter(host -> !renewed.hosts().contains(host))
                 .toList();
@@ -166,12 +226,15 @@ public final class CertCommands implements Closeable {
         return new Issued(name, ca.issueServer(all, key, options.days()));
     }
 
-    private void report(Issued issued, Path file) throws IOException {
+    private void report(Issued issued, Path file, boolean hasEcdsa) throws IOException {
         out.println("Wrote " + file + ", valid until " + LocalDate.ofInstant(issued.expiry(), ZoneOffset.UTC));
         if (Files.exists(CaDirectory.keyFile(file))) {
             out.println("Its key is " + CaDirectory.keyFile(file));
         }
-        instructions.useCertificate(issued, file);
+        if (hasEcdsa) {
+            out.println("Wrote " + CaDirectory.ecdsaFile(file) + ", for clients that support ECDSA");
+        }
+        instructions.useCertificate(issued, file, hasEcdsa);
     }
 
     /** Revokes all certificates of a name. Repeating it completes an interrupted run. */

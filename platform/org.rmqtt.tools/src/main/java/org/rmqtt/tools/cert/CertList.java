@@ -26,7 +26,7 @@ public final class CertList {
             out.printf(
                     row,
                     each.name(),
-                    each.isDevice() ? "device" : "server",
+                    each.kind(),
                     isRevoked(each, crls) ? "revoked" : validity,
                     LocalDate.ofInstant(each.expiry(), ZoneOffset.UTC),
                     each.serial());

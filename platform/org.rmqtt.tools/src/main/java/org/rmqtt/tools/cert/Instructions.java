@@ -8,10 +8,11 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.rmqtt.tools.init.Setup;
 
 /** Prints what to do with the files that a command has written. */
 record Instructions(CaDirectory directory, PrintStream out) {
-    void useCertificate(Issued issued, Path file) throws IOException {
+    void useCertificate(Issued issued, Path file, boolean hasEcdsa) throws IOException {
         Path key = CaDirectory.keyFile(file);
         Path home = file.resolveSibling(".").normalize();
         if (issued.isDevice()) {
@@ -20,10 +21,23 @@ record Instructions(CaDirectory directory, PrintStream out) {
             out.println("It is valid for " + String.join(", ", issued.hosts()) + ". To use it, set in rmqtt.toml:");
             out.println("  listener.defaults.cert = " + quote(file));
             out.println("  listener.defaults.key = " + (Files.exists(key) ? quote(key) : quote("KEY_FILE")));
+            if (hasEcdsa) {
+                printEcdsaKeys(CaDirectory.ecdsaFile(file));
+            }
         } else {
             out.println("It is valid for " + String.join(", ", issued.hosts()) + ".");
-            install(new NodeSettings(home), "the files");
+            NodeSettings node = new NodeSettings(home);
+            install(node, "the files");
+            if (hasEcdsa && node.lacksEcdsa()) {
+                out.println("To serve the ECDSA certificate, set in " + node.file() + ":");
+                printEcdsaKeys(node.installDir().resolve(Setup.ECDSA_FILE));
+            }
         }
+    }
+
+    private void printEcdsaKeys(Path file) {
+        out.println("  listener.defaults.ecdsa_cert = " + quote(file));
+        out.println("  listener.defaults.ecdsa_key = " + quote(CaDirectory.keyFile(file)));
     }
 
     private void connect(Path certificate, String key) throws IOException {

@@ -17,6 +17,23 @@ record Issued(String name, X509Certificate certificate) {
         }
     }
 
+    /** Whether this is the second certificate of a server. */
+    boolean isEcdsa() {
+        try {
+            return LocalCa.isSecondOfServer(certificate);
+        } catch (CertificateParsingException e) {
+            throw damaged(e);
+        }
+    }
+
+    /** As {@code cert list} shows it. */
+    String kind() {
+        if (isDevice()) {
+            return "device";
+        }
+        return isEcdsa() ? "ecdsa" : "server";
+    }
+
     /** The host names and addresses of a server. The first one is for clients. */
     List<String> hosts() {
         try {

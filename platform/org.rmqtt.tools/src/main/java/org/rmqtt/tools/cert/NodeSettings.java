@@ -88,6 +88,12 @@ final class NodeSettings {
         return Path.of(value("listener.defaults.cert")).endsWith(Setup.ACME_FILE);
     }
 
+    /** Whether the listeners use the node's certificate, and the file does not mention a second one. */
+    boolean lacksEcdsa() {
+        return Path.of(value("listener.defaults.cert")).endsWith(CaDirectory.SERVER_FILE)
+                && !text.contains("ecdsa_cert");
+    }
+
     boolean hasPasswordUser(String name) throws IOException {
         return read(home.resolve("passwd")).lines().anyMatch(line -> line.strip()
                 .startsWith(name + ":"));
@@ -121,6 +127,11 @@ final class NodeSettings {
             Path certificate = installDir().resolve(CaDirectory.SERVER_FILE);
             edited = TomlText.of(edited).with(LISTENER + ".cert", quote(certificate));
             edited = TomlText.of(edited).with(LISTENER + ".key", quote(CaDirectory.keyFile(certificate)));
+            if (Files.exists(home.resolve(Setup.ECDSA_FILE))) {
+                Path ecdsa = CaDirectory.ecdsaFile(certificate);
+                edited = TomlText.of(edited).with(LISTENER + ".ecdsa_cert", quote(ecdsa));
+                edited = TomlText.of(edited).with(LISTENER + ".ecdsa_key", quote(CaDirectory.keyFile(ecdsa)));
+            }
         }
         files.put(file(), edited);
     }

@@ -19,7 +19,7 @@ record SharedKeys(String name, List<Issued> revoked, List<Issued> nodes, Path ro
     static SharedKeys of(String name, List<Issued> revoked, CaDirectory directory) throws IOException {
         List<PublicKey> keys =
                 revoked.stream().map(each -> each.certificate().getPublicKey()).toList();
-        List<Issued> nodes = directory.ofNodes().stream()
+        List<Issued> nodes = directory.allOfNodes().stream()
                 .filter(node -> !node.name().equals(name)
                         && keys.contains(node.certificate().getPublicKey()))
                 .toList();
@@ -61,13 +61,14 @@ record SharedKeys(String name, List<Issued> revoked, List<Issued> nodes, Path ro
     }
 
     private static String names(List<Issued> some) {
-        return some.stream().map(Issued::name).collect(joining(", "));
+        return some.stream().map(Issued::name).distinct().collect(joining(", "));
     }
 
     private String commands() {
         return nodes.stream()
-                .map(node ->
-                        System.lineSeparator() + "  rmqttd cert renew " + word(root) + " " + node.name() + " --new-key")
+                .map(Issued::name)
+                .distinct()
+                .map(node -> System.lineSeparator() + "  rmqttd cert renew " + word(root) + " " + node + " --new-key")
                 .collect(joining());
     }
 }

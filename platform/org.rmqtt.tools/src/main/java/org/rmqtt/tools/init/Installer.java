@@ -80,7 +80,7 @@ public final class Installer {
     }
 
     /**
-     * Each node gets its own key, so that it can be revoked alone. It also gets the CA's certificate and CRL, for a listener that accepts
+     * Each node gets its own keys, so that it can be revoked alone. It also gets the CA's certificate and CRL, for a listener that accepts
      * client certificates.
      */
     private void addCertificates(Path directory, List<Path> homes, Map<Path, String> files) throws IOException {
@@ -98,11 +98,18 @@ public final class Installer {
                 X509Certificate certificate = ca.issueServer(setup.names(i), keys.getPublic(), LocalCa.DEFAULT_DAYS);
                 files.put(home.resolve("server.pem"), Pem.of(certificate));
                 files.put(home.resolve("server.key"), Pem.of(keys.getPrivate()));
+                KeyPair ecdsaKeys = LocalCa.newEcdsaKeys();
+                X509Certificate ecdsa = ca.issueEcdsa(setup.names(i), ecdsaKeys.getPublic(), LocalCa.DEFAULT_DAYS);
+                files.put(home.resolve(Setup.ECDSA_FILE), Pem.of(ecdsa));
+                files.put(home.resolve(Setup.ECDSA_KEY_FILE), Pem.of(ecdsaKeys.getPrivate()));
                 if (!setup.nodes().isEmpty()) {
                     // a retired node can then be revoked after its directory is gone
-                    files.put(
-                            archiveFile(directory, directory.relativize(home).toString(), certificate),
-                            Pem.of(certificate));
+                    for (X509Certificate each : List.of(certificate, ecdsa)) {
+                        files.put(
+                                archiveFile(
+                                        directory, directory.relativize(home).toString(), each),
+                                Pem.of(each));
+                    }
                 }
                 if (setup.acmeUrl().isPresent()) {
                     // the listeners open with it, and the plug-in replaces it

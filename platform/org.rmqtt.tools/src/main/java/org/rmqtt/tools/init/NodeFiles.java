@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 /** The configuration files of each node. All nodes get the same secrets. */
 final class NodeFiles {
     static final String API_FILE = "plugins/rmqtt-http-api.toml";
+    private static final String TICKET_FILE = "ticket.secret";
 
     private final Setup setup;
     private final String token = secret(24);
@@ -92,8 +93,8 @@ final class NodeFiles {
                     secret = "%s"
                     """
                             .formatted(addresses(5363), addresses(6003), clusterSecret));
-            files.put("ticket.secret", ticketSecret + "\n");
         }
+        files.put(TICKET_FILE, ticketSecret + "\n");
         return files;
     }
 
@@ -133,10 +134,6 @@ final class NodeFiles {
     private String main(int nodeId) {
         Optional<Path> acme = setup.acmeUrl().map(any -> acmeFile());
         String plugins = (isCluster() ? ", \"rmqtt-cluster-raft\"" : "") + (acme.isPresent() ? ", \"rmqtt-acme\"" : "");
-        String tickets = isCluster()
-                ? "listener.defaults.ticket_secret_file = "
-                        + quote(setup.installDir().resolve("ticket.secret")) + "\n"
-                : "";
         return """
                 # Changes apply while the broker runs. docs/reference/configuration-reference.md lists all keys.
                 node.id = %s
@@ -168,7 +165,9 @@ final class NodeFiles {
                 # The files are reloaded when they change.
                 listener.defaults.cert = %s
                 listener.defaults.key = %s
-                %s
+                %s# TLS sessions survive a restart. Protect this file like a private key.
+                listener.defaults.ticket_secret_file = %s
+
                 listener.tls.external.addr = "0.0.0.0:8883"
 
                 # WebSocket over TLS.
@@ -179,7 +178,19 @@ final class NodeFiles {
                         plugins,
                         quote(acme.or(setup::cert).orElse(setup.installDir().resolve("server.pem"))),
                         quote(acme.or(setup::key).orElse(setup.installDir().resolve("server.key"))),
-                        tickets);
+                        acme.or(setup::cert).isEmpty() ? ecdsa() : "",
+                        quote(setup.installDir().resolve(TICKET_FILE)));
+    }
+
+    private String ecdsa() {
+        return """
+                # Clients that support ECDSA get this faster certificate. Replace or remove it when you replace cert.
+                listener.defaults.ecdsa_cert = %s
+                listener.defaults.ecdsa_key = %s
+                """
+                .formatted(
+                        quote(setup.installDir().resolve(Setup.ECDSA_FILE)),
+                        quote(setup.installDir().resolve(Setup.ECDSA_KEY_FILE)));
     }
 
     private String addresses(int port) {

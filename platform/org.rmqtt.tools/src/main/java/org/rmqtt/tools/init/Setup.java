@@ -34,6 +34,11 @@ public record Setup(
     /** The file to which {@code rmqtt-acme} writes the certificate and its key. */
     public static final String ACME_FILE = "acme.pem";
 
+    /** A node's second certificate, for clients that support ECDSA. */
+    public static final String ECDSA_FILE = "server-ecdsa.pem";
+
+    static final String ECDSA_KEY_FILE = "server-ecdsa.key";
+
     /** Checks the values. */
     public Setup {
         if (acmeUrl.isPresent()) {

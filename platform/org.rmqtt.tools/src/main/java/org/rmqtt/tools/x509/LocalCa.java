@@ -53,6 +53,7 @@ public final class LocalCa {
     /** For devices whose clock is behind. */
     private static final Duration BACKDATING = Duration.ofDays(1);
 
+    private static final X500Principal ECDSA_SUBJECT = new X500Principal("CN=RMQTT broker ECDSA");
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final X509Certificate certificate;
@@ -122,6 +123,22 @@ public final class LocalCa {
             throws GeneralSecurityException, IOException {
         KeyKind.requireForServer(publicKey);
         return issue(encoded(new X500Principal("CN=RMQTT broker")), publicKey, days, Extensions.ofServer(hosts));
+    }
+
+    /** A key pair for {@link #issueEcdsa}. */
+    public static KeyPair newEcdsaKeys() throws GeneralSecurityException {
+        return KeyKind.P256.generate();
+    }
+
+    /** The second certificate of a server whose first one has an RSA key. */
+    public X509Certificate issueEcdsa(List<String> hosts, PublicKey publicKey, int days)
+            throws GeneralSecurityException, IOException {
+        return issue(encoded(ECDSA_SUBJECT), publicKey, days, Extensions.ofServer(hosts));
+    }
+
+    /** Whether a certificate is from {@link #issueEcdsa}. */
+    public static boolean isSecondOfServer(X509Certificate issued) throws CertificateParsingException {
+        return issued.getSubjectX500Principal().equals(ECDSA_SUBJECT) && !isForDevice(issued);
     }
 
     /** A certificate that only a client can use, with exactly this common name. */

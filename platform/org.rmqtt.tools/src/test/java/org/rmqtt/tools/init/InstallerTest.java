@@ -95,6 +95,17 @@ class InstallerTest {
     }
 
     @Test
+    void aSingleNodeWithItsOwnCertificateGetsATicketSecretAndNoSecondCertificate() throws Exception {
+        install();
+
+        assertThat(directory.resolve("ticket.secret")).content().matches("\\p{XDigit}{64}\n");
+        assertThat(directory.resolve("rmqtt.toml"))
+                .content()
+                .containsPattern("listener.defaults.ticket_secret_file = .*ticket.secret")
+                .doesNotContain("ecdsa");
+    }
+
+    @Test
     void noListenerResendsToAConnectedClient() throws Exception {
         install();
 
