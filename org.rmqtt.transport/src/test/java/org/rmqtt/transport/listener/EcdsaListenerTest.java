@@ -3,26 +3,18 @@ package org.rmqtt.transport.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.test.support.Await.until;
-import static org.rmqtt.transport.codec.Bytes.connect;
-import static org.rmqtt.transport.codec.Bytes.packet;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -80,23 +72,7 @@ class EcdsaListenerTest {
 
     /** The subject of the session's server. A resumed session has that of its first handshake. */
     private static String visit(SocketFactory client, Listening server, String suite) throws IOException {
-        Socket plain = new Socket("127.0.0.1", server.listener.boundAddress().getPort()) {
-            /** The JDK looks a session up by this. */
-            @Override
-            public int getPort() {
-                return 8883;
-            }
-        };
-        try (SSLSocket socket = (SSLSocket) ((SSLSocketFactory) client).createSocket(plain, "localhost", 8883, true)) {
-            socket.setEnabledCipherSuites(new String[] {suite});
-            socket.getOutputStream().write(connect(MqttVersion.V3_1_1));
-            if (!Arrays.equals(socket.getInputStream().readNBytes(4), packet(0x20, 0, 0))) {
-                throw new EOFException("no CONNACK");
-            }
-            return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
-                    .getSubjectX500Principal()
-                    .getName();
-        }
+        return server.visit(client, socket -> socket.setEnabledCipherSuites(new String[] {suite}));
     }
 
     private static String served(Listening server, String suite) throws Exception {

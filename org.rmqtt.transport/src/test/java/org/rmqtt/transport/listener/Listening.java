@@ -1,13 +1,23 @@
 package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.transport.codec.Bytes.connect;
+import static org.rmqtt.transport.codec.Bytes.packet;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import javax.net.SocketFactory;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.transport.fixture.EchoGate;
 import org.rmqtt.transport.fixture.TestClient;
 import org.rmqtt.transport.fixture.TestLoops;
@@ -50,6 +60,27 @@ final class Listening implements AutoCloseable {
         WebSocketClient client = new WebSocketClient(sockets, listener.boundAddress());
         assertThat(client.upgrade("/mqtt", "mqtt")).startsWith("HTTP/1.1 101");
         return client;
+    }
+
+    /** Connects over TLS as through a load balancer, always to the same name; gives the subject of the session's server. */
+    String visit(SocketFactory client, Consumer<SSLSocket> setup) throws IOException {
+        Socket plain = new Socket("127.0.0.1", listener.boundAddress().getPort()) {
+            /* The JDK looks a session up by this. */
+            @Override
+            public int getPort() {
+                return 8883;
+            }
+        };
+        try (SSLSocket socket = (SSLSocket) ((SSLSocketFactory) client).createSocket(plain, "localhost", 8883, true)) {
+            setup.accept(socket);
+            socket.getOutputStream().write(connect(MqttVersion.V3_1_1));
+            if (!Arrays.equals(socket.getInputStream().readNBytes(4), packet(0x20, 0, 0))) {
+                throw new EOFException("no CONNACK");
+            }
+            return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
+                    .getSubjectX500Principal()
+                    .getName();
+        }
     }
 
     /** Settings with a free port of this host. */

@@ -2,17 +2,10 @@ package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.rmqtt.transport.codec.Bytes.connect;
-import static org.rmqtt.transport.codec.Bytes.packet;
 
-import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
-import java.util.Arrays;
-import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -20,7 +13,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.transport.fixture.TestCertificates;
 
 /** Each listener has a certificate with its name; a client that resumes a session is not shown it, and knows the one before. */
@@ -55,25 +47,8 @@ class TlsTicketsTest {
                         : Files.writeString(own.resolve("secret"), secret).toString());
     }
 
-    /** Connects as through a load balancer, always to the same name; gives the subject of the session's server. */
     private static String visit(SSLSocketFactory client, Listening server, String protocol) throws IOException {
-        Socket plain = new Socket("127.0.0.1", server.listener.boundAddress().getPort()) {
-            /** The JDK looks a session up by this. */
-            @Override
-            public int getPort() {
-                return 8883;
-            }
-        };
-        try (SSLSocket socket = (SSLSocket) client.createSocket(plain, "localhost", 8883, true)) {
-            socket.setEnabledProtocols(new String[] {protocol});
-            socket.getOutputStream().write(connect(MqttVersion.V3_1_1));
-            if (!Arrays.equals(socket.getInputStream().readNBytes(4), packet(0x20, 0, 0))) {
-                throw new EOFException("no CONNACK");
-            }
-            return ((X509Certificate) socket.getSession().getPeerCertificates()[0])
-                    .getSubjectX500Principal()
-                    .getName();
-        }
+        return server.visit(client, socket -> socket.setEnabledProtocols(new String[] {protocol}));
     }
 
     @ParameterizedTest

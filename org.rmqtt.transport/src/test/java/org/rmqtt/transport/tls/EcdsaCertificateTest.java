@@ -24,7 +24,6 @@ import org.rmqtt.transport.codec.Bytes;
 
 /** Which clients get the second certificate, and when nobody does. */
 class EcdsaCertificateTest {
-    private static final Instant NOW = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     private static final ClientHello MODERN = Hellos.parsed("1301", "001D", "0403 0804", Hellos.TLS_1_3);
 
     private static X509Bundle root;
@@ -32,6 +31,8 @@ class EcdsaCertificateTest {
 
     @TempDir
     Path directory;
+
+    private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
 
     @BeforeAll
     static void issue() throws Exception {
@@ -106,8 +107,8 @@ class EcdsaCertificateTest {
                 load(server("mqtt").buildIssuedBy(root), TlsAlgorithms.of(List.of(versions), List.of(ciphers)));
         ClientHello hello = Hellos.parsed(suites, groups, signatures, version.equals("1.3") ? Hellos.TLS_1_3 : "");
 
-        assertThat(certificate.problem(NOW)).isEmpty();
-        assertThat(certificate.contextFor(hello, NOW) != null).isEqualTo(isServed);
+        assertThat(certificate.problem(now)).isEmpty();
+        assertThat(certificate.contextFor(hello, now) != null).isEqualTo(isServed);
     }
 
     @Test
@@ -115,9 +116,9 @@ class EcdsaCertificateTest {
         EcdsaCertificate certificate = load(server("mqtt").buildIssuedBy(root));
         ClientHello small = Hellos.parsed("C02B", "0017", "0403", "0001 0001 01");
 
-        assertThat(certificate.contextFor(MODERN, NOW) instanceof OpenSslContext)
+        assertThat(certificate.contextFor(MODERN, now) instanceof OpenSslContext)
                 .isEqualTo(OpenSsl.isAvailable());
-        assertThat(certificate.contextFor(small, NOW)).isNotNull().isNotInstanceOf(OpenSslContext.class);
+        assertThat(certificate.contextFor(small, now)).isNotNull().isNotInstanceOf(OpenSslContext.class);
     }
 
     @Test
@@ -131,11 +132,11 @@ class EcdsaCertificateTest {
                         MODERN,
                         Hellos.parsed("C02B", "0017", "0403 0503", ""),
                         Hellos.parsed("1301", "001D", "0403 0503", onlyRsaInCertificates)))
-                .allMatch(hello -> certificate.contextFor(hello, NOW) == null);
+                .allMatch(hello -> certificate.contextFor(hello, now) == null);
         assertThat(List.of(
                         Hellos.parsed("C02B", "0017 0018", "0403 0503", ""),
                         Hellos.parsed("1301", "001D", "0403 0503", Hellos.TLS_1_3)))
-                .allMatch(hello -> certificate.contextFor(hello, NOW) != null);
+                .allMatch(hello -> certificate.contextFor(hello, now) != null);
     }
 
     private void assertUnused(EcdsaCertificate certificate, Instant time, String cause) {
@@ -147,15 +148,15 @@ class EcdsaCertificateTest {
 
     @Test
     void aCertificateThatClientsOfTheFirstMayRejectIsNotUsed() throws Exception {
-        assertUnused(load(server("other").buildIssuedBy(root)), NOW, "lacks these names of cert: mqtt");
-        assertUnused(load(server("mqtt").buildIssuedBy(ca("other").buildSelfSigned())), NOW, "another CA");
+        assertUnused(load(server("other").buildIssuedBy(root)), now, "lacks these names of cert: mqtt");
+        assertUnused(load(server("mqtt").buildIssuedBy(ca("other").buildSelfSigned())), now, "another CA");
         assertUnused(
                 load(server("mqtt")
                         .algorithm(CertificateBuilder.Algorithm.ecp384)
                         .buildIssuedBy(root)),
-                NOW,
+                now,
                 "not an ECDSA P-256 key");
-        assertUnused(load(rsa), NOW, "not an ECDSA P-256 key");
+        assertUnused(load(rsa), now, "not an ECDSA P-256 key");
     }
 
     private static KeyMaterial withExtension(String oid, String value, X509Bundle issuer) throws Exception {
@@ -186,41 +187,41 @@ class EcdsaCertificateTest {
 
     @Test
     void itIsServedOnlyWhileItIsValid() throws Exception {
-        Instant end = NOW.plus(Duration.ofHours(1));
+        Instant end = now.plus(Duration.ofHours(1));
         EcdsaCertificate certificate =
-                load(server("mqtt").notBefore(NOW).notAfter(end).buildIssuedBy(root));
+                load(server("mqtt").notBefore(now).notAfter(end).buildIssuedBy(root));
 
         assertThat(certificate.contextFor(MODERN, end)).isNotNull();
         assertUnused(certificate, end.plusSeconds(1), "expired at " + end);
-        assertUnused(certificate, NOW.minusSeconds(1), "is not valid before");
+        assertUnused(certificate, now.minusSeconds(1), "is not valid before");
     }
 
     @Test
     void aBrokenFileLeavesThePreviousCertificateWhileThatMatchesTheFirst() throws Exception {
         EcdsaCertificate certificate = load(server("mqtt").buildIssuedBy(root));
-        SslContext before = certificate.contextFor(MODERN, NOW);
+        SslContext before = certificate.contextFor(MODERN, now);
         Files.writeString(directory.resolve("ecdsa.pem"), "broken");
 
         certificate.reload(material(rsa), List.of());
-        assertThat(certificate.contextFor(MODERN, NOW))
+        assertThat(certificate.contextFor(MODERN, now))
                 .as("with the current client CAs and ticket secret")
                 .isNotNull()
                 .isNotSameAs(before);
-        assertThat(certificate.problem(NOW).orElseThrow()).contains("the previous ECDSA certificate stays active");
+        assertThat(certificate.problem(now).orElseThrow()).contains("the previous ECDSA certificate stays active");
 
         certificate.reload(material(server("renamed").buildIssuedBy(root)), List.of());
-        assertUnused(certificate, NOW, "ecdsa_cert");
+        assertUnused(certificate, now, "ecdsa_cert");
     }
 
     @Test
     void theListenerReportsTheEarlierExpiry() throws Exception {
-        Instant end = NOW.plus(Duration.ofHours(1));
+        Instant end = now.plus(Duration.ofHours(1));
         TlsSettings settings = settings(server("mqtt").notAfter(end).buildIssuedBy(root), TlsAlgorithms.DEFAULT);
 
         try (CertificateStore store =
                 new CertificateStore("tls.test", settings, new Revocations("tls.test", null), Duration.ofDays(1))) {
             assertThat(store.end()).isEqualTo(end);
-            assertThat(store.alarms(NOW)).isEmpty();
+            assertThat(store.alarms(now)).isEmpty();
             assertThat(store.alarms(end.plusSeconds(1))).hasSize(1);
         }
     }
