@@ -33,6 +33,11 @@ final class BatchPace {
         commitNanos = average + (nanos - average) / SMOOTHING;
     }
 
+    /** The smoothed commit latency. */
+    long commitNanos() {
+        return commitNanos;
+    }
+
     /**
      * Returns the time after which to ask again, or 0 to send the queued commands now.
      *

@@ -65,6 +65,7 @@ public final class Submitter implements AutoCloseable {
     private final WaitingQueue queue = new WaitingQueue();
     private final UnderWay underWay = new UnderWay();
     private final BatchPace pace = new BatchPace();
+    private final ProposalGathering gathering = new ProposalGathering();
     private final LongAdder batches = new LongAdder();
     private final LongAdder submitted = new LongAdder();
     private final LongAdder proposed = new LongAdder();
@@ -134,7 +135,7 @@ public final class Submitter implements AutoCloseable {
     public CompletionStage<byte[]> propose(PeerNetwork.Question question) {
         ByteBuffer bytes = ByteBuffer.wrap(question.bytes());
         long term = Forwarding.term(bytes);
-        Waiting waiting = Waiting.proposal(Batch.Part.of(bytes), term);
+        Waiting waiting = Waiting.proposal(Batch.Part.of(bytes), question.fromNode(), term);
         if (closed || !isTaken(waiting, route())) {
             refuse(waiting);
         } else if (!queue.offer(waiting, settings.get().waiting())) {
@@ -191,6 +192,9 @@ public final class Submitter implements AutoCloseable {
         }
         if (route.way != Way.NONE && awaitRoom(route)) {
             RaftSettings.Submit now = settings.get();
+            if (route.way == Way.OWN_LOG && gathers(now)) {
+                return;
+            }
             List<Waiting> batch = queue.take(now.batch() * SHARED, MOST_BYTES);
             if (!batch.isEmpty()) {
                 send(route, batch);
@@ -210,12 +214,24 @@ public final class Submitter implements AutoCloseable {
         int full = Math.min(limits.batch() * SHARED, limits.workers() / 2);
         long now = System.nanoTime();
         long delay = pace.delay(
-                queue.commands(),
+                queue.ownCommands(),
                 underWay.own(),
                 queue.ageNanos(now),
                 limits.maxLinger().toNanos(),
                 now);
         return delay > 0 && !queue.awaitBatch(full, delay);
+    }
+
+    /** Waits briefly if another node is about to propose, and the entry is not full. */
+    private boolean gathers(RaftSettings.Submit limits) throws InterruptedException {
+        long maxLinger = limits.maxLinger().toNanos();
+        if (queue.commands() < limits.batch() * SHARED
+                && queue.awaitOtherNode(
+                        queued -> gathering.delay(queued, pace.commitNanos(), maxLinger, System.nanoTime()))) {
+            return true;
+        }
+        gathering.appended(queue.commandsByNode());
+        return false;
     }
 
     private void failAllThat(Predicate<Waiting> isRefused) {
@@ -266,7 +282,9 @@ public final class Submitter implements AutoCloseable {
         UnderWay.Sent entry = new UnderWay.Sent(batch);
         underWay.add(entry);
         batches.increment();
-        pace.sent(entry.own);
+        if (entry.own > 0) {
+            pace.sent(entry.own);
+        }
         entry.outcome.thenAccept(outcome -> finished(entry, outcome));
         byte[] bytes = Batch.write(batch.stream().map(Waiting::part).toList());
         if (route.way == Way.OWN_LOG) {

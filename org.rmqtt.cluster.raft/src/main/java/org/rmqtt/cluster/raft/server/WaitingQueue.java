@@ -3,9 +3,12 @@ package org.rmqtt.cluster.raft.server;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * What waits to be sent, in the order in which it came: the commands of this node, and apart from them the batches of others,
@@ -23,7 +26,7 @@ final class WaitingQueue {
         if (commands + waiting.commands() > most) {
             return false;
         }
-        if (commands == 0 || waiting.isProposal() || commands + 1 == fullBatch) {
+        if (own.isEmpty() || waiting.isProposal() || commands + 1 == fullBatch) {
             notifyAll();
         }
         queueOf(waiting).addLast(waiting);
@@ -50,6 +53,32 @@ final class WaitingQueue {
             TimeUnit.NANOSECONDS.timedWait(this, nanos);
         }
         return commands >= full || !proposals.isEmpty();
+    }
+
+    /**
+     * Waits for a proposal, or for the first command of this node.
+     *
+     * @param delay gives the longest time to wait for the {@link #commandsByNode}
+     * @return false if that is 0
+     */
+    synchronized boolean awaitOtherNode(ToLongFunction<Map<Long, Integer>> delay) throws InterruptedException {
+        long nanos = delay.applyAsLong(commandsByNode());
+        TimeUnit.NANOSECONDS.timedWait(this, nanos);
+        return nanos > 0;
+    }
+
+    /** The number of queued commands of each node that has any. */
+    synchronized Map<Long, Integer> commandsByNode() {
+        Map<Long, Integer> byNode = new HashMap<>();
+        if (!own.isEmpty()) {
+            byNode.put(Waiting.OWN, own.size());
+        }
+        proposals.forEach(proposal -> byNode.merge(proposal.node(), proposal.commands(), Integer::sum));
+        return byNode;
+    }
+
+    synchronized int ownCommands() {
+        return own.size();
     }
 
     /** How long the oldest command of this node has been queued; 0 if there is none. */

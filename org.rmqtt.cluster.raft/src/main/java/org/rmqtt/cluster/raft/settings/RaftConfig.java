@@ -214,7 +214,8 @@ public @interface RaftConfig {
     @AttributeDefinition(
             name = "Proposal batch timeout",
             description = "Upper bound on the time that a command waits for its batch to fill. Commands wait only "
-                    + "under load, and for at most four commit latencies. 0 sends them immediately.")
+                    + "under load, and for at most four commit latencies. It also bounds the leader's wait for the "
+                    + "batches of other nodes, which is at most 50 ms. 0 sends commands immediately.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "1m")
     String raft_proposal__batch__timeout() default "200ms";
 

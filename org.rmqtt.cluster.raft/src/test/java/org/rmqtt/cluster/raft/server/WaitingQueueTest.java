@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class WaitingQueueTest {
     private static Waiting proposal(long term, String... texts) {
         List<Batch.Part> parts =
                 Arrays.stream(texts).map(text -> own(text).part()).toList();
-        return Waiting.proposal(Batch.Part.of(ByteBuffer.wrap(Batch.write(parts))), term);
+        return Waiting.proposal(Batch.Part.of(ByteBuffer.wrap(Batch.write(parts))), 2, term);
     }
 
     private void add(Waiting... some) {
@@ -46,6 +47,16 @@ class WaitingQueueTest {
         assertThat(queue.awaitBatch(10, 0)).isFalse();
         add(proposal(1, "c"));
         assertThat(queue.awaitBatch(10, 0)).isTrue();
+    }
+
+    @Test
+    void countsTheCommandsOfEachNode() {
+        assertThat(queue.commandsByNode()).isEmpty();
+        add(proposal(1, "u", "v"));
+        assertThat(queue.commandsByNode()).isEqualTo(Map.of(2L, 2));
+        add(own("a"));
+        assertThat(queue.commandsByNode()).isEqualTo(Map.of(2L, 2, Waiting.OWN, 1));
+        assertThat(queue.ownCommands()).isEqualTo(1);
     }
 
     @Test
