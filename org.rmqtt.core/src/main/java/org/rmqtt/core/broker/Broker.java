@@ -26,7 +26,6 @@ import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.client.LoopDisconnector;
 import org.rmqtt.core.client.NodeAccess;
 import org.rmqtt.core.cluster.Cluster;
-import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.cluster.peer.RetainedCopies;
 import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
@@ -339,7 +338,7 @@ public final class Broker implements AutoCloseable {
     }
 
     CompletionStage<List<RouteView>> subscriptionsOf(String clientId) {
-        return cluster.read(state -> Views.subscriptions(state, clientId));
+        return cluster.subscriptionsOf(clientId);
     }
 
     Environment env() {

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.broker.ZoneReport;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
@@ -517,6 +518,13 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
             standalone.read(current -> read.complete(reader.apply(current)));
         }
         return read;
+    }
+
+    /** The subscriptions of a client. Each CONNECT may ask, so a new client id does not wait for the cluster's thread and the applier. */
+    public CompletionStage<List<RouteView>> subscriptionsOf(String clientId) {
+        return isMember() && replica.client(clientId) == null
+                ? CompletableFuture.completedFuture(List.of())
+                : read(current -> Views.subscriptions(current, clientId));
     }
 
     /** The cluster as this node sees it. */

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.Verdict;
 import org.rmqtt.core.cluster.peer.PeerHub;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.SimClient;
@@ -92,6 +94,26 @@ class WorkCountTest extends ClusterScenario {
 
         assertThat(measure(() -> clean("clean", 1))).isEqualTo(new Work(1, 0, 0));
         measure(() -> nearby("persistent", 1)).assertWithin(1, 3, 4);
+    }
+
+    @Test
+    void aNewDeviceCostsThreeCommandsAndDoesNotNeedTheClusterThread() {
+        start(3);
+        clean("bystander", 1);
+        // with access rules, a CONNECT checks the subscriptions of its session
+        Authorizer rule = (client, action, topic, qos, retain) -> Verdict.ABSTAIN;
+        broker(1).registry().get("bystander").context().services().hooks().append(rule);
+
+        Work work = measure(() -> {
+            cluster.node(1).process().setStalled("rmqtt-cluster", true);
+            assertThat(cluster.node(1).process().hasStalledThread()).isTrue();
+            SimClient device = nearby("device", 1);
+            subscribe(device, "commands/#", QoS.AT_LEAST_ONCE);
+            device.drop(true);
+            cluster.node(1).process().setStalled("rmqtt-cluster", false);
+        });
+
+        assertThat(work.commands()).isEqualTo(3);
     }
 
     @Test
