@@ -87,7 +87,7 @@ class ProposalGatheringTest {
         Map<Long, Integer> queued = Map.of(2L, LARGE);
 
         for (int entry = 0; entry < 3; entry++) {
-            assertThat(delay(queued, entry * 100 * MILLI)).isEqualTo(2 * COMMIT);
+            assertThat(delay(queued, entry * 100L * MILLI)).isEqualTo(2 * COMMIT);
             gathering.appended(queued);
         }
 
