@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.rmqtt.bench.load.BrokerCpu;
 import org.rmqtt.bench.load.DurableLoad;
 
 /** What it costs to keep sessions and their messages, and what is left of them after a crash. */
@@ -92,14 +93,23 @@ final class DurableWorkloads {
         broker.settle();
     }
 
-    /** A start with a million messages in a hundred thousand sessions. */
+    /** A start with a million messages in a hundred thousand sessions. Its CPU time counts until the broker is idle. */
     static Map<String, Double> start(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-        double empty = broker.startSeconds();
+        Map<String, Double> figures = new TreeMap<>();
+        addStart(broker, "empty", figures);
         try (DurableLoad load = load(broker, SESSIONS, SESSIONS)) {
             load.publish(PAIRS, MILLION, PATIENCE);
             broker.killAndStart();
-            return new TreeMap<>(Map.of("seconds, empty", empty, "seconds, full", broker.startSeconds()));
+            addStart(broker, "full", figures);
         }
+        return figures;
+    }
+
+    private static void addStart(BrokerUnderTest.Running broker, String state, Map<String, Double> figures)
+            throws IOException {
+        broker.settle();
+        figures.put("seconds, " + state, broker.startSeconds());
+        figures.put("CPU-seconds, " + state, new BrokerCpu(List.of(broker.pid())).seconds());
     }
 
     /** The process is killed right after its last PUBACK. */
