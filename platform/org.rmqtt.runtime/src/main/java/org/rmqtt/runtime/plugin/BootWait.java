@@ -24,6 +24,9 @@ final class BootWait {
     private static final Logger LOG = LoggerFactory.getLogger(BootWait.class);
 
     private static final long LOOK_MILLIS = 20;
+    /** A recovery can take many seconds, and reports its own end. Polling it only finds a failure. */
+    private static final long RECOVERY_POLL_MILLIS = 250;
+
     private static final long CONFIG_SECONDS = 60;
     private static final long DEPLOYED_SECONDS = 5;
 
@@ -61,7 +64,7 @@ final class BootWait {
         for (Observation now = plugins.observe(Plugins.STORAGE);
                 isRecovering(now);
                 now = plugins.observe(Plugins.STORAGE)) {
-            pause(now);
+            pause(now, now.pending().isPresent() ? RECOVERY_POLL_MILLIS : LOOK_MILLIS);
         }
     }
 
@@ -163,8 +166,12 @@ final class BootWait {
 
     /** Returns early if the plug-in becomes ready. */
     private static void pause(Observation now) throws InterruptedException {
+        pause(now, LOOK_MILLIS);
+    }
+
+    private static void pause(Observation now, long millis) throws InterruptedException {
         try {
-            now.pending().orElseGet(CompletableFuture::new).get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            now.pending().orElseGet(CompletableFuture::new).get(millis, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | CancellationException | TimeoutException e) {
             // the caller reads the state again
         }
