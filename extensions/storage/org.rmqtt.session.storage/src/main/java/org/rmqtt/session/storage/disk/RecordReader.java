@@ -23,6 +23,23 @@ final class RecordReader {
         reader = new EntryReader(bufferBytes);
     }
 
+    /** The record if it is intact and directly follows the one that was read last, which saves locating it; otherwise null. */
+    byte[] readNext(Segment source, int relative) throws IOException {
+        if (segment != source || relative != found + 1) {
+            return null;
+        }
+        if (!reader.at(reader.next())) {
+            // a damaged head does not say where the next entry begins
+            segment = null;
+            return null;
+        }
+        if (reader.kind() != EntrySums.RECORD || reader.relative() != relative) {
+            return null;
+        }
+        found = relative;
+        return reader.body();
+    }
+
     /** The record; null if it is damaged. */
     byte[] read(Location location) throws IOException {
         boolean isBehind = segment == location.segment() && Integer.compareUnsigned(found, location.relative()) < 0;

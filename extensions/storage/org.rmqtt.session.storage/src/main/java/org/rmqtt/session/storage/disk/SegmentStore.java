@@ -256,7 +256,7 @@ final class SegmentStore implements Closeable {
                     long relative = Integer.toUnsignedLong(each.next());
                     long number = segment.header.first() + relative;
                     if (excerpts == null || !visit(visitor, number, excerpts.find(relative))) {
-                        visit(visitor, number, excerpts == null ? dense : sparse);
+                        visit(visitor, segment, number, excerpts == null ? dense : sparse);
                     }
                 }
             }
@@ -274,7 +274,12 @@ final class SegmentStore implements Closeable {
                 && summaries.visitSummary(number, excerpt.bytes);
     }
 
-    private void visit(Journal.Visitor visitor, long number, RecordReader reader) throws IOException {
+    private void visit(Journal.Visitor visitor, Segment segment, long number, RecordReader reader) throws IOException {
+        byte[] next = reader.readNext(segment, (int) (number - segment.header.first()));
+        if (next != null) {
+            visitor.visit(number, next);
+            return;
+        }
         RecordReader.Location location = segments.locate(number);
         byte[] record = location == null ? null : reader.read(location);
         if (record != null) {
