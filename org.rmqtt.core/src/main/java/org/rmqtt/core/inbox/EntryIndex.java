@@ -2,7 +2,6 @@ package org.rmqtt.core.inbox;
 
 import java.util.Arrays;
 import java.util.function.LongPredicate;
-import java.util.stream.IntStream;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.wire.KeptEntryProto;
 
@@ -12,6 +11,9 @@ final class EntryIndex {
     private static final int SHARED_SUBSCRIPTION = 2;
     private static final int QOS2 = 4;
     private static final int QOS0 = 8;
+
+    /** Short queues, which most sessions have, grow in few steps up to this length. */
+    private static final int SHORT_QUEUE = 16;
 
     private long[] records = new long[1];
 
@@ -32,11 +34,23 @@ final class EntryIndex {
     }
 
     void add(long record, KeptEntryProto entry, long filterNumber, boolean isOnce) {
-        int itsFlags = (isOnce ? ONCE : 0)
-                | (entry.getShare().isEmpty() ? 0 : SHARED_SUBSCRIPTION)
-                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.EXACTLY_ONCE.value() ? QOS2 : 0)
-                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.AT_MOST_ONCE.value() ? QOS0 : 0);
-        add(record, entry.getOrder(), entry.getPacketId(), itsFlags, filterNumber);
+        add(
+                record,
+                entry.getOrder(),
+                entry.getPacketId(),
+                flagsOf(entry.getFlags(), entry.getShare(), isOnce),
+                filterNumber);
+    }
+
+    void add(ScannedRecord entry, long filterNumber, boolean isOnce) {
+        add(entry.number, entry.order, entry.packetId, flagsOf(entry.flags, entry.share, isOnce), filterNumber);
+    }
+
+    private static int flagsOf(int entryFlags, String share, boolean isOnce) {
+        return (isOnce ? ONCE : 0)
+                | (share.isEmpty() ? 0 : SHARED_SUBSCRIPTION)
+                | ((entryFlags & InboxEntry.QOS_MASK) == QoS.EXACTLY_ONCE.value() ? QOS2 : 0)
+                | ((entryFlags & InboxEntry.QOS_MASK) == QoS.AT_MOST_ONCE.value() ? QOS0 : 0);
     }
 
     /** Adds the entries of another index whose records pass a test. */
@@ -51,7 +65,7 @@ final class EntryIndex {
     private void add(long record, long order, int packetId, int itsFlags, long filterNumber) {
         firstOrder = size == 0 ? order : firstOrder;
         if (size == records.length) {
-            int capacity = size + size / 4 + 1;
+            int capacity = size < SHORT_QUEUE ? 4 * size : size + size / 4;
             records = Arrays.copyOf(records, capacity);
             orders = Arrays.copyOf(orders, capacity);
             packetIds = Arrays.copyOf(packetIds, capacity);
@@ -71,12 +85,19 @@ final class EntryIndex {
 
     /** The indexes of the entries whose records pass a test, in the order of the queue. */
     int[] inOrder(LongPredicate exists) {
-        int[] indexes =
-                IntStream.range(0, size).filter(i -> exists.test(records[i])).toArray();
-        if (IntStream.range(1, indexes.length).allMatch(i -> orders[indexes[i - 1]] <= orders[indexes[i]])) {
-            return indexes;
+        int[] indexes = new int[size];
+        int count = 0;
+        boolean isSorted = true;
+        for (int i = 0; i < size; i++) {
+            if (exists.test(records[i])) {
+                isSorted &= count == 0 || orders[indexes[count - 1]] <= orders[i];
+                indexes[count++] = i;
+            }
         }
-        return Arrays.stream(indexes)
+        if (isSorted) {
+            return count == size ? indexes : Arrays.copyOf(indexes, count);
+        }
+        return Arrays.stream(indexes, 0, count)
                 .mapToLong(i -> (long) orders[i] << Integer.SIZE | i)
                 .sorted()
                 .mapToInt(key -> (int) key)

@@ -2,7 +2,6 @@ package org.rmqtt.core.inbox;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -65,6 +64,9 @@ public final class InboxLoader {
     /** Indexes of the entries in the order of the queue. */
     private int[] queue;
 
+    /** How many of the oldest entries the client may have received. */
+    private int mayBeSent;
+
     /** The size of the entries that have not been restored to memory. */
     private long unrestoredBytes;
 
@@ -111,7 +113,7 @@ public final class InboxLoader {
     /** Adds a record from the scan of the journal; {@code payload} is the one that an entry refers to, or null. */
     void add(long number, KeptProto record, Payload payload, Message itsMessage) throws InvalidProtocolBufferException {
         if (!record.hasEntry()) {
-            others.put(number, record);
+            addOther(number, record);
             return;
         }
         KeptEntryProto entry = record.getEntry();
@@ -123,10 +125,25 @@ public final class InboxLoader {
         }
     }
 
+    /** Adds a record that is not an entry. */
+    void addOther(long number, KeptProto record) {
+        others.put(number, record);
+    }
+
     /** Adds an entry from the scan of the journal, without the message that is inside it. */
     void addUnread(long number, KeptEntryProto entry, MessageHeader header) throws InvalidProtocolBufferException {
         entryBytes += header.size() + OVERHEAD;
         index(number, entry, header);
+    }
+
+    /** Adds an entry from the scan of the journal, which stays there; {@code payload} is the one that it refers to, or null. */
+    void addUnread(ScannedRecord entry, Payload payload) {
+        entryBytes += (payload == null ? entry.contentBytes : InboxEntry.LARGE) + OVERHEAD;
+        boolean isOnce = payload == null ? entry.isOnce : payload.header().isOnce();
+        long messageNumber =
+                payload == null ? entry.messageNumber : payload.header().number();
+        index.add(entry, filterNumber(messageNumber, entry.share, isOnce), isOnce);
+        unrestoredBytes += payload == null ? entry.size : payload.header().size();
     }
 
     /** Adds the entries that another set of the scan has passed on; they stay in the journal. */
@@ -138,9 +155,12 @@ public final class InboxLoader {
 
     private void index(long number, KeptEntryProto entry, MessageHeader known) throws InvalidProtocolBufferException {
         MessageHeader header = known == null ? MessageHeader.parse(entry.getContent()) : known;
-        long filterNumber = header.isOnce() || isFailover ? MessageNumbers.of(header.number(), entry.getShare()) : 0;
-        index.add(number, entry, filterNumber, header.isOnce());
+        index.add(number, entry, filterNumber(header.number(), entry.getShare(), header.isOnce()), header.isOnce());
         unrestoredBytes += header.size();
+    }
+
+    private long filterNumber(long messageNumber, String share, boolean isOnce) {
+        return isOnce || isFailover ? MessageNumbers.of(messageNumber, share) : 0;
     }
 
     private void skip(long number, Exception cause) {
@@ -157,11 +177,18 @@ public final class InboxLoader {
     public void finish(LongFunction<RecordRef> records, Journal journal, Runnable done) {
         queue = index.inOrder(number -> records.apply(number) != null);
         others.keySet().removeIf(number -> records.apply(number) == null);
-        List<RecordRef> wanted = Arrays.stream(queue, 0, sentCount(queue))
-                .mapToLong(index::record)
-                .filter(number -> !loaded.containsKey(number))
-                .mapToObj(records)
-                .toList();
+        mayBeSent = sentCount(queue);
+        List<RecordRef> wanted = new ArrayList<>();
+        for (int place = 0; place < mayBeSent; place++) {
+            long number = index.record(queue[place]);
+            if (!loaded.containsKey(number)) {
+                wanted.add(records.apply(number));
+            }
+        }
+        if (wanted.isEmpty()) {
+            done.run();
+            return;
+        }
         if (journal == null && RecordReader.needsJournal(wanted)) {
             return;
         }
@@ -178,7 +205,6 @@ public final class InboxLoader {
         });
     }
 
-    /** How many of the oldest entries the client may have received. */
     private int sentCount(int[] entries) {
         KeptSentProto last = null;
         for (KeptProto record : others.values()) {
@@ -211,7 +237,7 @@ public final class InboxLoader {
 
     /** Tells a log where its backlog is, before it gets followers. */
     public void prepare(InboxLog log) {
-        log.setSentBound(sentCount(queue));
+        log.setSentBound(mayBeSent);
         others.values()
                 .forEach(record -> log.extendBacklog(record.getCheckpoint().getUpTo()));
     }
@@ -308,7 +334,6 @@ public final class InboxLoader {
             List<KeptOwedProto> pendingRetained,
             int lastPacketId) {
         InboxLog log = inbox.log();
-        int mayBeSent = sentCount(queue);
         int head = headCount(queue);
         long highest = 0;
         int sent = 0;
@@ -335,7 +360,7 @@ public final class InboxLoader {
                 continue;
             }
             addToFilter(inbox, i);
-            Loaded found = loaded.remove(number);
+            Loaded found = loaded.isEmpty() ? null : loaded.remove(number);
             if (evicted != null || found == null) {
                 evicted = evicted == null ? new EvictedQueue(inbox) : evicted;
                 evicted.addLast(number, index.isBySharedSubscription(i));

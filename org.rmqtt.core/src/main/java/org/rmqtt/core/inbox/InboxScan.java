@@ -3,6 +3,7 @@ package org.rmqtt.core.inbox;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,7 +45,13 @@ public final class InboxScan {
     private final NodeJournal node;
     private final JournalAttachment journal;
     private final MemoryQuota quota;
-    private final Map<Name, Found> sets = new LinkedHashMap<>();
+    private final List<Found> sets = new ArrayList<>();
+    private final SetIndex<Found> byName = new SetIndex<>();
+
+    private final int maxStaged;
+    private StagedRecords staged = new StagedRecords();
+    /** The sets that have got staged records. */
+    private final List<Found> stagedSets = new ArrayList<>();
 
     /** In the order of their locations; each holds one reference until {@link #finish}. */
     private final List<Payload> payloads = new ArrayList<>();
@@ -57,28 +64,57 @@ public final class InboxScan {
 
     private final List<Long> obsolete = new ArrayList<>();
 
-    private record Name(long inbox, long set) {}
+    /** The record that was parsed last, and its bytes. Most sessions have the same <em>sent</em> record, and share this object. */
+    private KeptProto parsed = KeptProto.getDefaultInstance();
+
+    private byte[] parsedBytes = {};
 
     /** An inbox of an earlier process. */
     public record Recovered(Owner owner, RecordSet records, InboxLoader loader) {}
 
-    private final class Found {
-        final InboxLoader loader = new InboxLoader(quota, false);
-        /** Each in ascending order; backfilled records come after those with higher numbers. */
-        final List<RecordTable> runs = new ArrayList<>(1);
-        /** All records, once the scan is finished. */
-        RecordTable table = new RecordTable();
+    private final class Found extends SetIndex.Named {
+        /** The row of its newest staged record. */
+        int lastStaged = StagedRecords.NONE;
 
-        final List<NumberRuns> absent = new ArrayList<>(0);
+        /** Null until {@link #unstage}, like {@link #runs}. */
+        InboxLoader loader;
+        /** Each in ascending order; backfilled records come after those with higher numbers. */
+        List<RecordTable> runs;
+        /** All records, once the scan is finished. */
+        RecordTable table;
+
+        List<NumberRuns> absent = List.of();
         List<KeptInheritedProto> inherited = List.of();
         List<Long> droppedEarlier = List.of();
         /** The payloads of legacy entries that need a commit record, by record. */
-        final Map<Long, Long> conditional = new HashMap<>();
+        Map<Long, Long> conditional = Map.of();
 
         Owner owner;
         long mark;
+        long highestNumber;
+
+        Found(long inbox, long set) {
+            super(inbox, set);
+        }
+
+        /** Adds the staged records; before any other is added. */
+        void unstage() {
+            if (loader == null) {
+                loader = new InboxLoader(quota, false);
+                runs = new ArrayList<>(1);
+            }
+            staged.replay(lastStaged, (location, record, other) -> {
+                if (!addStaged(this, location, record, other)) {
+                    obsolete.add(location);
+                }
+            });
+            lastStaged = StagedRecords.NONE;
+        }
 
         boolean has(long number) {
+            if (number > highestNumber) {
+                return false;
+            }
             for (RecordTable run : runs) {
                 if (run.get(number) != null) {
                     return true;
@@ -88,6 +124,7 @@ public final class InboxScan {
         }
 
         void add(RecordRef record) {
+            highestNumber = Math.max(highestNumber, record.number());
             int i = 0;
             while (i < runs.size() && runs.get(i).lastNumber() > record.number()) {
                 i++;
@@ -99,13 +136,23 @@ public final class InboxScan {
         }
 
         void mergeRuns() {
-            table = runs.stream().reduce(RecordTable::union).orElse(table);
+            unstage();
+            table = runs.isEmpty() ? new RecordTable() : runs.get(0);
+            for (int i = 1; i < runs.size(); i++) {
+                table = table.union(runs.get(i));
+            }
             runs.clear();
         }
     }
 
     /** Scans a journal, and loads messages into memory up to a quota. */
     public InboxScan(NodeJournal node, JournalAttachment journal, MemoryQuota quota) {
+        this(node, journal, quota, 0);
+    }
+
+    /** The same, and faster with so many more bytes of memory during the scan. */
+    public InboxScan(NodeJournal node, JournalAttachment journal, MemoryQuota quota, int stagingBytes) {
+        this.maxStaged = stagingBytes / StagedRecords.ROW_BYTES;
         this.node = node;
         this.journal = journal;
         this.quota = quota;
@@ -121,6 +168,62 @@ public final class InboxScan {
         return take(location, summary.rest(), summary.header());
     }
 
+    /** The same for a record of an inbox. Once the quota is exhausted, messages are not decoded. */
+    public boolean take(long location, ScannedRecord record) {
+        Found set = set(record.inbox, record.set);
+        if (record.number == 0) {
+            setMark(set, location, record.ownerInbox, record.ownerSession);
+            return true;
+        }
+        try {
+            KeptProto inner = record.isEntry && quota.isExhausted() ? null : parse(record);
+            if (inner != null && inner.hasEntry()) {
+                return add(set, record.number, location, inner, null);
+            }
+            stage(set, location, record, inner);
+            return true;
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return lose(location, e);
+        }
+    }
+
+    private KeptProto parse(ScannedRecord record) throws InvalidProtocolBufferException {
+        if (!Arrays.equals(parsedBytes, 0, parsedBytes.length, record.bytes, record.recordStart, record.recordEnd)) {
+            byte[] bytes = Arrays.copyOfRange(record.bytes, record.recordStart, record.recordEnd);
+            parsed = KeptProto.parseFrom(bytes);
+            parsedBytes = bytes;
+        }
+        return parsed;
+    }
+
+    private void stage(Found set, long location, ScannedRecord record, KeptProto other) {
+        if (set.lastStaged == StagedRecords.NONE) {
+            stagedSets.add(set);
+        }
+        set.lastStaged = staged.add(set.lastStaged, location, record, other);
+        if (staged.size() > maxStaged) {
+            stagedSets.forEach(Found::unstage);
+            stagedSets.clear();
+            staged.clear();
+        }
+    }
+
+    /** False if the record is useless. */
+    private boolean addStaged(Found set, long location, ScannedRecord record, KeptProto other) {
+        Payload payload = other == null ? payloadAt(record.payloadLocation) : null;
+        if (other == null && record.payloadLocation != 0 && payload == null || set.has(record.number)) {
+            return false;
+        }
+        if (other == null) {
+            set.loader.addUnread(record, payload);
+        } else {
+            set.loader.addOther(record.number, other);
+        }
+        RecordKind kind = other == null ? RecordKind.ENTRY : RecordKind.of(other);
+        addRecord(set, new RecordRef(record.number, location, payload, null, kind));
+        return true;
+    }
+
     /** {@code omitted} is null if the record is complete. */
     private boolean take(long location, KeptProto record, MessageHeader omitted) {
         try {
@@ -134,9 +237,13 @@ public final class InboxScan {
                 default -> false;
             };
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-            LOG.error("Lost journal record {}, which cannot be parsed: {}", location, e.getMessage());
-            return false;
+            return lose(location, e);
         }
+    }
+
+    private static boolean lose(long location, Exception cause) {
+        LOG.error("Lost journal record {}, which cannot be parsed: {}", location, cause.getMessage());
+        return false;
     }
 
     private boolean addPayload(long location, ByteString encoded, MessageHeader omitted)
@@ -155,25 +262,32 @@ public final class InboxScan {
         return true;
     }
 
-    private int indexOfPayload(long location) {
+    /** Null if there is none, as for location 0. */
+    private Payload payloadAt(long location) {
         int low = 0;
-        int high = payloads.size() - 1;
+        int high = location == 0 ? -1 : payloads.size() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
             long found = payloads.get(middle).number();
             if (found == location) {
-                return middle;
+                return payloads.get(middle);
             } else if (found < location) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
             }
         }
-        return -1;
+        return null;
     }
 
     private Found set(long inbox, long set) {
-        return sets.computeIfAbsent(new Name(inbox, set), name -> new Found());
+        Found found = byName.get(inbox, set);
+        if (found == null) {
+            found = new Found(inbox, set);
+            byName.add(found);
+            sets.add(found);
+        }
+        return found;
     }
 
     private boolean take(long location, KeptCopyProto envelope, MessageHeader omitted)
@@ -185,43 +299,54 @@ public final class InboxScan {
         if (envelope.getAbsentCount() > 0) {
             // the set writes its blocks again
             obsolete.add(location);
+            set.absent = set.absent.isEmpty() ? new ArrayList<>() : set.absent;
             return set.absent.add(new NumberRuns(envelope.getAbsentList()));
         }
+        setMark(set, location, envelope.getOwnerInbox(), envelope.getOwnerSession());
         set.inherited = List.copyOf(envelope.getInheritedList());
         set.droppedEarlier = List.copyOf(envelope.getDroppedEarlierList());
+        return true;
+    }
+
+    private void setMark(Found set, long location, long ownerInbox, long ownerSession) {
         if (set.mark != 0) {
             obsolete.add(set.mark);
         }
         set.mark = location;
-        set.owner = envelope.getOwnerInbox() == 0 && envelope.getOwnerSession() == 0
-                ? Owner.ofInbox(envelope.getInbox())
-                : new Owner(envelope.getOwnerInbox(), envelope.getOwnerSession());
-        return true;
+        set.owner =
+                ownerInbox == 0 && ownerSession == 0 ? Owner.ofInbox(set.inbox) : new Owner(ownerInbox, ownerSession);
+        set.inherited = List.of();
+        set.droppedEarlier = List.of();
     }
 
     private boolean add(Found set, long number, long location, KeptProto record, MessageHeader omitted)
             throws InvalidProtocolBufferException {
+        set.unstage();
         long payloadLocation = record.getEntry().getMessage();
-        int index = payloadLocation == 0 ? -1 : indexOfPayload(payloadLocation);
-        if (payloadLocation != 0 && index < 0 || set.has(number)) {
+        Payload payload = payloadAt(payloadLocation);
+        if (payloadLocation != 0 && payload == null || set.has(number)) {
             return false;
         }
-        Payload payload = index < 0 ? null : payloads.get(index);
         if (omitted == null) {
             set.loader.add(number, record, payload, payload == null ? null : messages.get(payload));
         } else {
             set.loader.addUnread(number, record.getEntry(), omitted);
         }
-        if (payload != null) {
-            journal.payloads().retain(payload);
-        }
-        set.add(new RecordRef(number, location, payload, null, RecordKind.of(record)));
+        addRecord(set, new RecordRef(number, location, payload, null, RecordKind.of(record)));
         return true;
+    }
+
+    private void addRecord(Found set, RecordRef record) {
+        if (record.payload() != null) {
+            journal.payloads().retain(record.payload());
+        }
+        set.add(record);
     }
 
     private boolean addLegacy(long session, long location, KeptProto record) throws InvalidProtocolBufferException {
         Found set = set(session, LEGACY_SET);
         if ((record.getEntry().getFlags() & LEGACY_CONDITIONAL) != 0) {
+            set.conditional = set.conditional.isEmpty() ? new HashMap<>() : set.conditional;
             set.conditional.put(location, record.getEntry().getMessage());
         }
         return add(set, location, location, record, null);
@@ -243,22 +368,22 @@ public final class InboxScan {
     public Collection<Recovered> finish() {
         Map<Owner, Recovered> winners = new LinkedHashMap<>();
         List<RecordSet> losers = new ArrayList<>();
-        sets.values().forEach(Found::mergeRuns);
+        sets.sort(Comparator.comparingLong(found -> found.mark));
+        sets.forEach(Found::mergeRuns);
+        staged = null;
         // the newest first: an earlier set with a mark may name the same records
-        sets.values().stream()
+        sets.stream()
                 .filter(found -> !found.inherited.isEmpty() || !found.absent.isEmpty())
                 .filter(found -> found.mark != 0)
                 .sorted(Comparator.comparingLong(found -> -found.mark))
                 .forEach(this::completeBacklog);
-        sets.entrySet().stream()
-                .sorted(Comparator.comparingLong(each -> each.getValue().mark))
-                .forEach(each -> {
-                    Recovered set = finish(each.getKey(), each.getValue());
-                    Recovered loser = set.owner() == null ? set : winners.put(set.owner(), set);
-                    if (loser != null) {
-                        losers.add(loser.records());
-                    }
-                });
+        for (Found found : sets) {
+            Recovered set = finish(found);
+            Recovered loser = set.owner() == null ? set : winners.put(set.owner(), set);
+            if (loser != null) {
+                losers.add(loser.records());
+            }
+        }
         // not before every legacy set has its mark: a publisher's record may be the commit record of other sessions
         losers.forEach(RecordSet::clear);
         winners.values().forEach(winner -> winner.records().writeAbsent());
@@ -270,7 +395,7 @@ public final class InboxScan {
     /** Adds the entries that a set has inherited, and those that are absent. */
     private void completeBacklog(Found found) {
         for (KeptInheritedProto part : found.inherited) {
-            Found old = sets.get(new Name(part.getInbox(), part.getSet()));
+            Found old = byName.get(part.getInbox(), part.getSet());
             RecordTable taken = new RecordTable();
             long number = old == null ? RecordTable.NONE : old.table.next(RecordKind.ENTRY, part.getFirst());
             for (; number <= part.getLast(); number = old.table.next(RecordKind.ENTRY, number + 1)) {
@@ -285,24 +410,25 @@ public final class InboxScan {
         }
         RecordTable absent = new RecordTable();
         // a crash can leave two versions of a block, of which the earlier one lists more
-        found.absent.sort(Comparator.comparingLong(NumberRuns::first));
-        found.absent.forEach(block -> block.forEach(number -> {
-            if (number > absent.lastNumber()) {
-                absent.add(RecordRef.absent(number));
-            }
-        }));
+        found.absent.stream()
+                .sorted(Comparator.comparingLong(NumberRuns::first))
+                .forEachOrdered(block -> block.forEach(number -> {
+                    if (number > absent.lastNumber()) {
+                        absent.add(RecordRef.absent(number));
+                    }
+                }));
         found.table = found.table.union(absent);
     }
 
-    private Recovered finish(Name name, Found found) {
-        boolean isUnmarkedLegacy = found.mark == 0 && name.set() == LEGACY_SET;
+    private Recovered finish(Found found) {
+        boolean isUnmarkedLegacy = found.mark == 0 && found.set == LEGACY_SET;
         Owner owner = found.owner;
         if (isUnmarkedLegacy) {
-            owner = Owner.ofSession(name.inbox());
-        } else if (found.mark == 0 && name.set() == FIRST_SET) {
-            owner = Owner.ofInbox(name.inbox());
+            owner = Owner.ofSession(found.inbox);
+        } else if (found.mark == 0 && found.set == FIRST_SET) {
+            owner = Owner.ofInbox(found.inbox);
         }
-        RecordSet records = new RecordSet(node, journal, name.inbox(), name.set());
+        RecordSet records = new RecordSet(node, journal, found.inbox, found.set);
         records.recovered(found.table, owner, found.mark, found.inherited, found.droppedEarlier);
         if (isUnmarkedLegacy) {
             found.conditional.forEach((number, payload) -> {

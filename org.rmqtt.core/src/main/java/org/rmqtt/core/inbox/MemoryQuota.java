@@ -14,4 +14,9 @@ public final class MemoryQuota {
         left = bytes > left ? -1 : left - bytes;
         return left >= 0;
     }
+
+    /** Whether it refuses everything. */
+    boolean isExhausted() {
+        return left < 0;
+    }
 }

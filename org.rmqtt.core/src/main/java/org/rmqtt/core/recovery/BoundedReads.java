@@ -1,35 +1,35 @@
 package org.rmqtt.core.recovery;
 
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 
 /**
  * A journal that returns records until their total size reaches an allowance, and leaves out the rest. An inbox does not know how much of
  * its in-flight window was sent, so the windows of all sessions may exceed the heap. A message that is left out stays in the journal, and
- * is sent from there under its stored packet identifier. One read at a time.
+ * is sent from there under its stored packet identifier. Thread-safe.
  */
 final class BoundedReads implements Journal {
 
     private final Journal journal;
-    private long bytesLeft;
+    private final AtomicLong bytesLeft;
 
     BoundedReads(Journal journal, long allowance) {
         this.journal = journal;
-        this.bytesLeft = allowance;
+        this.bytesLeft = new AtomicLong(allowance);
     }
 
     @Override
     public void read(long[] numbers, Visitor visitor, Runnable done) {
-        if (bytesLeft <= 0) {
+        if (bytesLeft.get() <= 0) {
             done.run();
             return;
         }
         journal.read(
                 numbers,
                 (number, record) -> {
-                    if (bytesLeft > 0) {
-                        bytesLeft -= record.length;
+                    if (bytesLeft.getAndAdd(-record.length) > 0) {
                         visitor.visit(number, record);
                     }
                 },

@@ -12,6 +12,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.SummaryVisitor;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.RecordSummary;
+import org.rmqtt.core.inbox.ScannedRecord;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.wire.KeptProto;
@@ -60,9 +61,24 @@ final class JournalScan {
 
         @Override
         public void visit(long number, byte[] bytes) {
-            KeptProto record = parse(number, bytes);
-            if (record != null) {
-                pipeline.add(() -> takeIfItFits(number, record, part -> part.take(number, record)), bytes.length);
+            ScannedRecord scanned = ScannedRecord.parse(bytes);
+            KeptProto record = scanned == null ? parse(number, bytes) : null;
+            if (scanned != null) {
+                pipeline.add(() -> takeScanned(number, scanned), bytes.length);
+            } else if (record != null) {
+                pipeline.add(() -> takeParsed(number, record), bytes.length);
+            }
+        }
+
+        private void takeScanned(long number, ScannedRecord record) {
+            if (fits(RecordWeights.addOfInbox(size))) {
+                take(number, part -> part.take(number, record));
+            }
+        }
+
+        private void takeParsed(long number, KeptProto record) {
+            if (fits(RecordWeights.add(record, size))) {
+                take(number, part -> part.take(number, record));
             }
         }
 
@@ -70,18 +86,23 @@ final class JournalScan {
         public boolean visitSummary(long number, byte[] bytes) {
             RecordSummary summary = RecordSummary.decode(bytes).orElse(null);
             if (summary != null) {
-                pipeline.add(
-                        () -> takeIfItFits(number, summary.rest(), part -> part.take(number, summary)), bytes.length);
+                pipeline.add(() -> takeSummary(number, summary), bytes.length);
             }
             return summary != null;
         }
 
-        private void takeIfItFits(long number, KeptProto record, Predicate<PersistentPart> takes) {
-            if (RecordWeights.add(record, size)) {
-                take(number, takes);
-            } else if (size.beginsToDiscard()) {
+        private void takeSummary(long number, RecordSummary summary) {
+            if (fits(RecordWeights.add(summary.rest(), size))) {
+                take(number, part -> part.take(number, summary));
+            }
+        }
+
+        /** Returns its argument. The first record that does not fit discards all that were taken. */
+        private boolean fits(boolean hasHeap) {
+            if (!hasHeap && size.beginsToDiscard()) {
                 parts.forEach(part -> part.beginScan(new JournalAttachment(env, journal)));
             }
+            return hasHeap;
         }
     }
 

@@ -1,9 +1,11 @@
 package org.rmqtt.core.recovery;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +19,7 @@ import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.InboxScan;
 import org.rmqtt.core.inbox.MemoryQuota;
 import org.rmqtt.core.inbox.RecordSummary;
+import org.rmqtt.core.inbox.ScannedRecord;
 import org.rmqtt.core.inbox.StoredReplicas;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.LoopJournal;
@@ -37,6 +40,15 @@ public final class PersistentInboxes implements PersistentPart {
     /** Storage that has no room is not waited for longer than this. */
     private static final long ROOM_MILLIS = 2000;
 
+    /** A start loads so many bytes of queued messages from a disk. The others are read when they are needed. */
+    private static final int PRELOAD_BYTES = 4 << 20;
+
+    /** The scan groups about two million records at a time by their inboxes. */
+    private static final int STAGING_BYTES = 128 << 20;
+
+    /** The in-flight messages of so many sessions are read at a time. */
+    private static final int CONCURRENT_READS = 64;
+
     private final Environment env;
     private final NodeDelivery delivery;
     private final NodeJournal node;
@@ -46,6 +58,8 @@ public final class PersistentInboxes implements PersistentPart {
     private final StoredReplicas replicas;
     private final EndedSessions ended;
     private InboxScan scan;
+
+    private record Restore(Session session, InboxScan.Recovered found) {}
 
     /** {@code numbers} knows which sessions of a standalone node outlive their connections. */
     public PersistentInboxes(
@@ -77,7 +91,11 @@ public final class PersistentInboxes implements PersistentPart {
     @Override
     public void beginScan(JournalAttachment journal) {
         replicas.identity().beginScan();
-        scan = new InboxScan(node, journal, new MemoryQuota(allowance()));
+        // a remote storage may lose its content, and is then written from memory
+        boolean isOnDisk = journal.backend().timed() != null;
+        long quota = isOnDisk ? Math.min(allowance(), env.batchLimit(PRELOAD_BYTES)) : allowance();
+        long staging = Math.min((allowance() - quota) / 2, env.batchLimit(STAGING_BYTES));
+        scan = new InboxScan(node, journal, new MemoryQuota(quota), (int) staging);
     }
 
     @Override
@@ -88,6 +106,11 @@ public final class PersistentInboxes implements PersistentPart {
     @Override
     public boolean take(long number, RecordSummary summary) {
         return scan.take(number, summary);
+    }
+
+    @Override
+    public boolean take(long number, ScannedRecord record) {
+        return scan.take(number, record);
     }
 
     @Override
@@ -108,9 +131,10 @@ public final class PersistentInboxes implements PersistentPart {
         registry.all()
                 .forEach(session -> sessions.put(numbers.sessionOf(session.clientId(), session.epoch()), session));
         sessions.remove(SessionNumbers.NOT_KEPT);
-        List<Runnable> restores = new ArrayList<>();
+        List<Restore> restores = new ArrayList<>();
         Set<String> unrestored = ConcurrentHashMap.newKeySet();
         Journal inflight = new BoundedReads(journal, allowance());
+        Queue<CompletableFuture<Void>> reads = new ArrayDeque<>();
         for (InboxScan.Recovered found : scan.finish()) {
             Session session = sessions.get(found.owner().session());
             if (found.owner().inbox() != 0) {
@@ -121,21 +145,26 @@ public final class PersistentInboxes implements PersistentPart {
             } else {
                 CompletableFuture<Void> loaded = new CompletableFuture<>();
                 found.loader().finish(found.records()::get, inflight, () -> loaded.complete(null));
-                env.join(loaded);
+                reads.add(loaded);
+                if (reads.size() == CONCURRENT_READS) {
+                    env.join(reads.remove());
+                }
                 unrestored.add(session.clientId());
-                restores.add(() -> session.loop().execute(() -> {
-                    unrestored.remove(session.clientId());
-                    restore(session, found);
-                }));
+                restores.add(new Restore(session, found));
             }
         }
+        reads.forEach(env::join);
         scan = null;
         ended.clear();
         replicas.identity().guard(journal);
         // a client that connects meanwhile must not begin a second inbox
         node.use(journal, (clientId, epoch) -> SessionNumbers.NOT_KEPT);
-        registry.all().forEach(session -> session.loop().execute(session.outbound()::forgetUnread));
-        restores.forEach(Runnable::run);
+        SessionTasks.submit(
+                registry.all(), Session::loop, session -> session.outbound().forgetUnread());
+        SessionTasks.submit(restores, each -> each.session().loop(), each -> {
+            unrestored.remove(each.session().clientId());
+            restore(each.session(), each.found());
+        });
         // nor must a task that is queued ahead of the restore on a loop that lags
         node.use(
                 journal,
@@ -173,7 +202,7 @@ public final class PersistentInboxes implements PersistentPart {
     /** The node has joined or left a cluster, or has a new journal. Does not block. */
     public void persistAll() {
         if (node.isOn()) {
-            registry.all().forEach(session -> session.loop().execute(session::persist));
+            SessionTasks.submit(registry.all(), Session::loop, Session::persist);
         }
     }
 

@@ -2,6 +2,7 @@ package org.rmqtt.core.recovery;
 
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.inbox.RecordSummary;
+import org.rmqtt.core.inbox.ScannedRecord;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.wire.KeptProto;
 
@@ -15,6 +16,11 @@ public interface PersistentPart {
 
     /** The same for a record that has not been read. */
     default boolean take(long number, RecordSummary summary) {
+        return false;
+    }
+
+    /** The same for a record of an inbox. */
+    default boolean take(long number, ScannedRecord record) {
         return false;
     }
 

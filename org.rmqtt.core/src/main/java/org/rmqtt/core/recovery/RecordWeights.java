@@ -12,6 +12,11 @@ final class RecordWeights {
 
     private RecordWeights() {}
 
+    /** The same as {@link #add} for a record of an inbox. */
+    static boolean addOfInbox(StoreSize.Scan size) {
+        return size.add(StateWeight.JOURNAL_RECORD, 0);
+    }
+
     /** Adds a record to the size of its journal; false if the heap is exhausted. */
     static boolean add(KeptProto record, StoreSize.Scan size) {
         long state = StateWeight.JOURNAL_RECORD;

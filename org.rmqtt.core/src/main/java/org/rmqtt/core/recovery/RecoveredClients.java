@@ -180,9 +180,12 @@ final class RecoveredClients {
         KeptClientProto proto = client.proto();
         List<Owed> all = wills.remove(proto.getClientId());
         all = all == null ? new ArrayList<>(1) : all;
+        if (!proto.getOnline() || !proto.hasWill()) {
+            return all;
+        }
         // it left, and there was no time to say so in its own record
         boolean isKnown = all.stream().anyMatch(will -> will.number() > client.number());
-        if (proto.getOnline() && proto.hasWill() && !isKnown) {
+        if (!isKnown) {
             Will will = WireMessages.decode(proto.getWill());
             long delay = Math.min(will.delaySeconds(), proto.getExpirySeconds());
             all.add(new Owed(client.number(), proto.getClientId(), will, leftMillis(proto) + delay * 1000, delay > 0));
@@ -211,7 +214,7 @@ final class RecoveredClients {
                 false,
                 proto.getMaxQueue(),
                 now,
-                Ownership.decode(proto.getOwnership()),
+                proto.hasOwnership() ? Ownership.decode(proto.getOwnership()) : Ownership.NONE,
                 LastConnect.of(proto.getLastConnect()),
                 0);
     }

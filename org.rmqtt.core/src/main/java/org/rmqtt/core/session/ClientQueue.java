@@ -60,6 +60,9 @@ final class ClientQueue implements Iterable<Queued> {
         /** The average size of the recovered messages, if {@link #bytes} leaves them out. */
         long uncountedAverage;
 
+        /** Whether a start has left the messages in the journal, which it does even if there is memory. */
+        boolean isRecovered;
+
         /** What comes next when something has been read. */
         Runnable whenRead;
 
@@ -244,6 +247,7 @@ final class ClientQueue implements Iterable<Queued> {
     /** Brings back the newest messages of an earlier process, which stay in the journal for now. */
     void put(EvictedQueue shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
+        far.isRecovered = true;
         far.bytes = outbound.queuePolicy().countsRecovered() ? shelf.recoveredBytes() : 0;
         far.uncountedAverage = (shelf.recoveredBytes() - far.bytes) / Math.max(1, shelf.size());
     }
@@ -276,13 +280,21 @@ final class ClientQueue implements Iterable<Queued> {
         } else if (far.shelf.isEmpty()) {
             // all messages of the pending read are dropped already
             outbound.drop(far.late.take(), DropReason.QUEUE_FULL);
-        } else if (far.reading == null && outbound.asksForDropped() && read()) {
+        } else if (far.reading == null && (outbound.asksForDropped() || mayLoadToDrop(far)) && read()) {
             far.reading.dropped++;
         } else {
             far.bytes -= far.averageBytes();
             far.shelf.drop(1);
             outbound.droppedUnread(1);
         }
+    }
+
+    /** Whether recovered messages are read before they are dropped: the drop record needs a topic, and a shared group the message. */
+    private boolean mayLoadToDrop(Far part) {
+        return part.isRecovered
+                && !outbound.session().isReplicated()
+                && journal().node().readable() != null
+                && memory().budget().hasPlenty();
     }
 
     // ---- expired messages behind the head
@@ -590,13 +602,19 @@ final class ClientQueue implements Iterable<Queued> {
             readAll(left, unread, done);
             return;
         }
-        int count = left.unread();
+        // the drop record has only the last topic
+        int toRead = left.reading == null && !left.shelf.isEmpty() && mayLoadToDrop(left) ? 1 : 0;
+        int count = left.unread() - toRead;
         if (left.reading != null) {
             left.reading.heir = entries -> entries.forEach(InboxEntry::settle);
         }
-        left.shelf.drop(left.shelf.size());
+        left.shelf.drop(left.shelf.size() - toRead);
         outbound.session().context().clientEvents().droppedUnread(outbound.session(), DropReason.SESSION_ENDED, count);
-        done.run();
+        if (toRead == 0) {
+            done.run();
+        } else {
+            readAll(left, unread, done);
+        }
     }
 
     /** How many messages of a queue that has ended are read next. Only those for other members are worth waiting for a backfill. */
