@@ -60,7 +60,7 @@ public final class Compare implements Callable<Integer> {
             names = "--only",
             split = ",",
             description =
-                    "Workloads to run, by name or by first word (default: all but neighbors and secured-fleet, which run alone)")
+                    "Workloads to run, by name or by first word (default: all but neighbors, secured-fleet and fleet-restart, which run alone)")
     private List<String> only;
 
     @Option(
@@ -145,6 +145,9 @@ public final class Compare implements Callable<Integer> {
         if (only != null && only.contains(SecuredFleet.NAME)) {
             return runSecuredFleet();
         }
+        if (only != null && only.contains(FleetRestart.NAME)) {
+            return runFleetRestart();
+        }
         if (isQuick) {
             peers = List.of(
                     "rmqtt", "rmqtt-equipped", "rmqtt-small", "rmqtt-cold", "rmqtt-new", "rmqtt-ram", "mosquitto");
@@ -161,7 +164,9 @@ public final class Compare implements Callable<Integer> {
                 : only.stream().flatMap(name -> family(all.keySet(), name)).toList();
         if (!all.keySet().containsAll(names)) {
             throw new IllegalArgumentException("unknown workload; expected one of " + String.join(", ", all.keySet())
-                    + (external.isEmpty() ? ", " + Neighbors.NAME + ", " + SecuredFleet.NAME : ""));
+                    + (external.isEmpty()
+                            ? ", " + Neighbors.NAME + ", " + SecuredFleet.NAME + ", " + FleetRestart.NAME
+                            : ""));
         }
         Path folder = Files.createTempDirectory("rmqtt-bench");
         Brokers known = new Brokers(home.toAbsolutePath().normalize(), folder, heap);
@@ -214,27 +219,57 @@ public final class Compare implements Callable<Integer> {
         return 0;
     }
 
-    private int runSecuredFleet() throws IOException {
-        List<String> selected =
-                spec.commandLine().getParseResult().hasMatchedOption("--peers") ? peers : SecuredFleet.PEERS;
-        if (only.size() > 1 || isQuick || !brokerOptions.isEmpty() || !SecuredFleet.PEERS.containsAll(selected)) {
+    /** The build of each selected broker, by the broker's name. */
+    private Map<String, Path> fleetBrokers(String workload, List<String> known) {
+        List<String> selected = spec.commandLine().getParseResult().hasMatchedOption("--peers") ? peers : known;
+        if (only.size() > 1 || isQuick || !brokerOptions.isEmpty() || !known.containsAll(selected)) {
             throw new IllegalArgumentException(
-                    "secured-fleet cannot be combined with other workloads, --broker or --quick, and its peers are "
-                            + String.join(", ", SecuredFleet.PEERS));
+                    workload + " cannot be combined with other workloads, --broker or --quick, and its peers are "
+                            + String.join(", ", known));
         }
         Map<String, Path> trees = new LinkedHashMap<>();
         for (String peer : selected) {
-            trees.put(peer, home);
+            trees.put(peer, home.toAbsolutePath());
             if (peer.startsWith("rmqtt")) {
-                baselines.forEach(tree -> trees.put(Brokers.baselineName(peer, tree), tree));
+                baselines.forEach(tree -> trees.put(Brokers.baselineName(peer, tree), tree.toAbsolutePath()));
             }
         }
-        SecuredFleet fleet = new SecuredFleet(home.toAbsolutePath(), heap, seconds);
+        return trees;
+    }
+
+    private int runFleetRestart() throws IOException {
+        Map<String, Path> trees = fleetBrokers(FleetRestart.NAME, FleetRestart.PEERS);
+        FigureTable table = new FigureTable(FleetRestart.NAME, List.copyOf(trees.keySet()));
+        Map<String, FleetRestart> fleets = new LinkedHashMap<>();
+        try {
+            for (Map.Entry<String, Path> broker : trees.entrySet()) {
+                FleetRestart fleet = new FleetRestart(Brokers.variant(broker.getKey()), broker.getValue(), heap);
+                fleets.put(broker.getKey(), fleet);
+                say(FleetRestart.NAME + " new devices " + broker.getKey(), fleet.run());
+            }
+            for (int round = 1; round <= rounds; round++) {
+                for (Map.Entry<String, FleetRestart> fleet : fleets.entrySet()) {
+                    Map<String, Double> results = fleet.getValue().run();
+                    table.add(fleet.getKey(), results);
+                    say(FleetRestart.NAME + " round " + round + " " + fleet.getKey(), results);
+                }
+            }
+        } finally {
+            for (FleetRestart fleet : fleets.values()) {
+                fleet.close();
+            }
+        }
+        table.print();
+        return 0;
+    }
+
+    private int runSecuredFleet() throws IOException {
+        Map<String, Path> trees = fleetBrokers(SecuredFleet.NAME, SecuredFleet.PEERS);
+        SecuredFleet fleet = new SecuredFleet(heap, seconds);
         FigureTable table = new FigureTable(SecuredFleet.NAME, List.copyOf(trees.keySet()));
         for (int round = 1; round <= rounds; round++) {
             for (Map.Entry<String, Path> broker : trees.entrySet()) {
-                Map<String, Double> results = fleet.run(
-                        Brokers.variant(broker.getKey()), broker.getValue().toAbsolutePath());
+                Map<String, Double> results = fleet.run(Brokers.variant(broker.getKey()), broker.getValue());
                 table.add(broker.getKey(), results);
                 say(SecuredFleet.NAME + " round " + round + " " + broker.getKey(), results);
             }

@@ -13,28 +13,22 @@ import org.rmqtt.bench.load.SecuredLoad;
 /**
  * The devices of a {@link SecuredLoad} connect to one node, report, lose the network, return, and lose their node. A single node is
  * restarted, and the node of a cluster is killed.
- *
- * @param home the source tree whose build writes the configuration
  */
-record SecuredFleet(Path home, String javaOptions, int reportSeconds) {
+record SecuredFleet(String javaOptions, int reportSeconds) {
     static final String NAME = "secured-fleet";
-    static final List<String> PEERS = List.of("rmqtt", "mosquitto", "rmqtt-cluster");
+    static final List<String> PEERS = List.of("rmqtt", "mosquitto-ecdsa", "rmqtt-rsa", "mosquitto", "rmqtt-cluster");
 
-    private static final int DEVICES = 10_000;
+    static final int DEVICES = 10_000;
 
     private interface Phase {
         void run() throws IOException;
     }
 
-    /** Runs one round on one of {@link #PEERS}, which for this broker is the build in {@code tree}. */
+    /** Runs one round on one of {@link #PEERS}, on the files that the build in {@code tree} writes. */
     Map<String, Double> run(String peer, Path tree) throws IOException {
-        try (SecuredSite site = new SecuredSite(home, peer.equals("rmqtt-cluster") ? 3 : 1, DEVICES);
+        try (SecuredSite site = new SecuredSite(tree, peer.equals("rmqtt-cluster") ? 3 : 1, DEVICES);
                 SecuredLoad load = site.newLoad()) {
-            if (peer.equals("mosquitto")) {
-                site.useMosquitto();
-            } else {
-                site.useBuild(tree, javaOptions);
-            }
+            site.use(peer, javaOptions);
             site.start();
             site.cpu().awaitIdle();
             return runPhases(site, load);

@@ -15,21 +15,22 @@ import org.rmqtt.bench.load.SecuredLoad;
 import org.rmqtt.test.support.process.ChildProcess;
 import org.rmqtt.test.support.process.Commands;
 
-/** Brokers on the files of {@code rmqttd init} and {@code rmqttd passwd --generate}. Only their addresses are changed, to loopback. */
+/** Brokers on the files of {@code rmqttd init} and {@code rmqttd passwd --generate}, with their addresses changed to loopback. */
 final class SecuredSite implements AutoCloseable {
     private static final int TLS_PORT = 21_783;
     private static final String INSTALL_DIR = "/etc/rmqtt-bench";
 
-    private final Path home;
+    private final String script;
     private final Path directory;
     private final List<String> hosts;
     private final List<SecuredLoad.Login> logins;
     private final List<ChildProcess> processes = new ArrayList<>();
     private String readyLine = "Banner RMQTT";
 
-    /** Writes the files with the build in {@code home}. */
+    /** Writes the files with the build in {@code home}, which is a source tree or an unpacked archive. */
     SecuredSite(Path home, int nodes, int devices) throws IOException {
-        this.home = home;
+        script = home.resolve(Files.exists(home.resolve("bin/rmqttd")) ? "bin/rmqttd" : "run/rmqttd")
+                .toString();
         directory = Files.createTempDirectory("rmqtt-fleet");
         hosts = IntStream.rangeClosed(1, nodes).mapToObj(i -> "127.0.2." + i).toList();
         if (nodes == 1) {
@@ -48,7 +49,7 @@ final class SecuredSite implements AutoCloseable {
     }
 
     private String rmqttd(String... arguments) throws IOException {
-        ProcessBuilder command = new ProcessBuilder(home.resolve("run/rmqttd").toString());
+        ProcessBuilder command = new ProcessBuilder(script);
         command.command().addAll(List.of(arguments));
         File errors = directory.resolve("errors").toFile();
         try {
@@ -67,8 +68,26 @@ final class SecuredSite implements AutoCloseable {
         return new SecuredLoad(logins, Files.exists(authority) ? authority : directory.resolve("ca.pem"));
     }
 
-    /** Lets the nodes run the build in a source tree. */
-    void useBuild(Path tree, String javaOptions) throws IOException {
+    /** Configures the broker of one of {@link SecuredFleet#PEERS}. */
+    void use(String peer, String javaOptions) throws IOException {
+        switch (peer) {
+            case "mosquitto" -> useMosquitto("server");
+            case "mosquitto-ecdsa" -> useMosquitto("server-ecdsa");
+            case "rmqtt-rsa" -> {
+                Path config = file(0, "rmqtt.toml");
+                Files.writeString(config, Files.readString(config).replaceAll("(?m)^listener.defaults.ecdsa_.*$", ""));
+                useBuild(javaOptions);
+            }
+            default -> useBuild(javaOptions);
+        }
+    }
+
+    /** Applies from the next start. */
+    void setJavaOptions(String javaOptions) {
+        processes.forEach(process -> process.environment("RMQTT_JAVA_OPTS", javaOptions));
+    }
+
+    private void useBuild(String javaOptions) throws IOException {
         for (int node = 0; node < hosts.size(); node++) {
             Path config = file(node, "rmqtt.toml");
             Files.writeString(
@@ -78,15 +97,14 @@ final class SecuredSite implements AutoCloseable {
                                     .replace("0.0.0.0:8883", hosts.get(node) + ":" + TLS_PORT)
                             + "http.laddr = '127.0.0.1:0'\n");
             Files.copy(file(0, "passwd"), file(node, "passwd"), StandardCopyOption.REPLACE_EXISTING);
-            String script = tree.resolve("run/rmqttd").toString();
             processes.add(ChildProcess.in(file(node, ""), script, "-f", config.toString(), "--data-dir", "data")
-                    .environment("JAVA_HOME", System.getProperty("java.home"))
-                    .environment("RMQTT_JAVA_OPTS", javaOptions));
+                    .environment("JAVA_HOME", System.getProperty("java.home")));
         }
+        setJavaOptions(javaOptions);
     }
 
-    /** Lets the single node be Mosquitto, with the same certificate and hashes. It cannot read the bcrypt hash of the first user. */
-    void useMosquitto() throws IOException {
+    /** Lets the single node be Mosquitto, with the same hashes. It cannot read the bcrypt hash of the first user. */
+    private void useMosquitto(String certificate) throws IOException {
         Files.write(
                 file(0, "passwd"),
                 Files.readAllLines(file(0, "passwd")).stream().skip(1).toList());
@@ -94,8 +112,8 @@ final class SecuredSite implements AutoCloseable {
                 file(0, "mosquitto.conf"),
                 List.of(
                         "listener " + TLS_PORT + " " + hosts.get(0),
-                        "certfile server.pem",
-                        "keyfile server.key",
+                        "certfile " + certificate + ".pem",
+                        "keyfile " + certificate + ".key",
                         "password_file passwd",
                         "persistence true",
                         "max_inflight_messages 64",
