@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Tools;
 
-/** When the start script uses the AOT cache. Its runtime only prints its arguments; {@code .ci/platforms} runs the real cache. */
+/** The JVM flags of the start script. Its runtime only prints its arguments; {@code .ci/platforms} runs the real AOT cache. */
 @Tag("long")
-class AotCacheIT {
+class StartFlagsIT {
     @TempDir
     Path home;
 
@@ -74,6 +74,12 @@ class AotCacheIT {
             })
     void anOptionThatConflictsWithTheCacheWins(String option) throws Exception {
         assertThat(arguments(option, "HEAP_GB=1")).contains(option).doesNotContain(".aot");
+    }
+
+    @Test
+    void onlyASmallMachineTrimsItsNativeHeap() throws Exception {
+        assertThat(arguments("", "RMQTT_MACHINE=small")).contains("-XX:TrimNativeHeapInterval=");
+        assertThat(arguments("", "RMQTT_MACHINE=large")).doesNotContain("TrimNativeHeap");
     }
 
     @Test
