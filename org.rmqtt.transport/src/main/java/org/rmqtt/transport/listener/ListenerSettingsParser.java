@@ -164,7 +164,9 @@ final class ListenerSettingsParser {
                 revocations(),
                 config.cross__certificate(),
                 config.collect__cert__info(),
-                config.ticket__secret__file().isBlank() ? null : Path.of(config.ticket__secret__file()),
+                kind == ListenerKind.QUIC || config.ticket__secret__file().isBlank()
+                        ? null
+                        : Path.of(config.ticket__secret__file()),
                 TlsAlgorithms.of(List.of(config.tls__versions()), List.of(config.ciphers())),
                 // the QUIC library does not tell what a client offers
                 kind == ListenerKind.QUIC ? null : ecdsa());

@@ -41,6 +41,7 @@ public final class CertificateStore implements AutoCloseable {
     private volatile ClientTrust trust;
     private volatile Runnable onRevocation = () -> {};
     private volatile String certificateFailure = "";
+    private volatile Optional<String> ticketProblem = Optional.empty();
     private volatile List<String> revocationProblems = List.of();
     private KeyMaterial primary;
     private List<X509Certificate> authorities;
@@ -111,6 +112,8 @@ public final class CertificateStore implements AutoCloseable {
         ecdsa.flatMap(second -> second.problem(now))
                 .ifPresent(text ->
                         alarms.add(new AlarmSource.Condition(AlarmKind.CERTIFICATE, listener + " ECDSA", text)));
+        ticketProblem.ifPresent(
+                text -> alarms.add(new AlarmSource.Condition(AlarmKind.CERTIFICATE, listener + " tickets", text)));
         List<String> problems = new ArrayList<>(revocationProblems);
         problems.addAll(revocations.expired(settings, now));
         if (!problems.isEmpty()) {
@@ -213,6 +216,11 @@ public final class CertificateStore implements AutoCloseable {
                 .orElseThrow();
         context = fresh;
         fragmentingContext = fragmenting;
+        ticketProblem = Optional.ofNullable(settings.ticketSecret())
+                .flatMap(SessionTickets::problem)
+                .map(cause -> "Listener " + listener
+                        + " uses a random ticket key, so TLS sessions do not survive a restart: " + cause);
+        ticketProblem.ifPresent(text -> LOG.error("{}", text));
     }
 
     /** On the watcher's thread. */

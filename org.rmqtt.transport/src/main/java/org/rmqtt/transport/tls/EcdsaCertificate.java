@@ -110,10 +110,13 @@ final class EcdsaCertificate {
         String effect = current != null && current.isValid(now)
                 ? "the previous ECDSA certificate stays active"
                 : "all clients get the certificate of cert";
+        String remedy = current != null && now.isBefore(current.validFrom)
+                ? "Check the system clock"
+                : "Replace the file, or set ecdsa_cert = \"\"";
         return Optional.ofNullable(failure)
                 .or(() -> Optional.ofNullable(current)
                         .flatMap(each -> each.material.warnings(now).stream().findFirst()))
                 .map(cause -> "Listener " + listener + " cannot use ecdsa_cert " + settings.certificate() + ": " + cause
-                        + "; " + effect + ". Replace the file, or set ecdsa_cert = \"\"");
+                        + "; " + effect + ". " + remedy);
     }
 }

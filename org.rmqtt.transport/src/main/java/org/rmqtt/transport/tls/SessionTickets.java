@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
@@ -36,13 +37,17 @@ final class SessionTickets {
     private SessionTickets() {}
 
     /**
-     * Gives a context the key that stems from the secret in a file.
+     * Gives a context the key that stems from the secret in a file. If the file has a {@link #problem}, the context keeps its random key.
      *
      * @param trusted who may issue the certificates of clients; none if they need none
-     * @throws IllegalArgumentException if the file cannot be used; the message names it
      */
     static void share(SslContext context, Path file, List<X509Certificate> trusted) {
-        byte[] secret = read(file);
+        byte[] secret;
+        try {
+            secret = read(file);
+        } catch (IllegalArgumentException reportedAsAlarm) {
+            return;
+        }
         if (!(context.sessionContext() instanceof OpenSslServerSessionContext sessions)) {
             if (OpenSsl.isAvailable()) {
                 LOG.warn(IGNORED, file);
@@ -59,6 +64,16 @@ final class SessionTickets {
                 Arrays.copyOfRange(key, 0, PART),
                 Arrays.copyOfRange(key, PART, 2 * PART),
                 Arrays.copyOfRange(key, 2 * PART, 3 * PART)));
+    }
+
+    /** Why a file cannot be used; the text names it. Blocks. */
+    static Optional<String> problem(Path file) {
+        try {
+            read(file);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of(e.getMessage());
+        }
     }
 
     /** A resumed session is not checked again, so a ticket must count only where the same authorities are trusted. */

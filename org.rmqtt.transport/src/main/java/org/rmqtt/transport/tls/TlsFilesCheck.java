@@ -26,18 +26,25 @@ public final class TlsFilesCheck {
         if (tls.revocations() != null && tls.revocations().file() != null) {
             checks.read("client_crl", file -> tls.revocations().read());
         }
-        if (!settings.text("kind").equals("quic")) {
-            checks.read("ticket_secret_file", SessionTickets::read);
-        }
-        if (tls.ecdsa() == null) {
-            return checks.findings();
-        }
-        checks.identity("ecdsa_cert", "ecdsa_key", "key_password");
-        return Stream.concat(checks.findings().stream(), pairing(settings.path() + "ecdsa_cert", tls).stream())
+        return Stream.concat(checks.findings().stream(), warnings(settings, tls))
                 .toList();
     }
 
-    /** Only a warning, so that it does not keep a new {@code cert} from being applied. */
+    /** A listener opens without these files. */
+    private static Stream<Finding> warnings(Table settings, TlsSettings tls) {
+        FileChecks checks = new FileChecks(settings, Path::of);
+        if (tls.ticketSecret() != null) {
+            checks.read("ticket_secret_file", SessionTickets::read);
+        }
+        Optional<Finding> pairing = Optional.empty();
+        if (tls.ecdsa() != null) {
+            checks.identity("ecdsa_cert", "ecdsa_key", "key_password");
+            pairing = pairing(settings.path() + "ecdsa_cert", tls);
+        }
+        return Stream.concat(checks.findings().stream(), pairing.stream())
+                .map(finding -> new Finding(finding.path(), Finding.Kind.WARNING, finding.text()));
+    }
+
     private static Optional<Finding> pairing(String key, TlsSettings tls) {
         try {
             return EcdsaPairing.problem(

@@ -125,7 +125,7 @@ class EcdsaListenerTest {
     @Test
     void eachPairIsReloadedWhileTheOtherIsBroken() throws Exception {
         write("ecdsa_cert", "broken");
-        assertThat(check()).extracting(Finding::kind).containsExactly(Finding.Kind.INVALID);
+        assertThat(check()).extracting(Finding::kind).containsExactly(Finding.Kind.WARNING);
         try (Listening server = listen()) {
             assertThat(served(server, TLS_1_3)).isEqualTo("CN=rsa");
             assertThat(alarms(server)).contains("cannot use ecdsa_cert");
@@ -138,6 +138,22 @@ class EcdsaListenerTest {
             until("ecdsa_cert is reloaded", () -> served(server, TLS_1_3).equals("CN=fixed"));
             until("its alarm is cleared", () -> !alarms(server).contains("ecdsa_cert"));
             assertThat(served(server, RSA)).isEqualTo("CN=new rsa");
+        }
+    }
+
+    @Test
+    void bothCertificatesAreServedAndRenewedWhileTheTicketSecretIsMissing() throws Exception {
+        keys.put("ticket_secret_file", directory.resolve("ticket_secret_file").toString());
+        assertThat(check()).extracting(Finding::kind).containsExactly(Finding.Kind.WARNING);
+        try (Listening server = listen()) {
+            assertThat(served(server, TLS_1_3)).isEqualTo("CN=ecdsa");
+            assertThat(alarms(server)).contains("ticket_secret_file").doesNotContain("ecdsa_cert");
+
+            write("cert", NEW_RSA_CERTIFICATE);
+            until("cert is reloaded", () -> served(server, RSA).equals("CN=new rsa"));
+
+            write("ticket_secret_file", "0123456789abcdef".repeat(4));
+            until("the alarm is cleared", () -> alarms(server).equals("[]"));
         }
     }
 

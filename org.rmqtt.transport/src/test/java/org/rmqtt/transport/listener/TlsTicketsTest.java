@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -90,9 +91,15 @@ class TlsTicketsTest {
     }
 
     @Test
-    void aShortSecretIsRefusedWithItsFile() {
-        assertThatThrownBy(() -> listening("first", "letmein", null).close())
-                .hasMessageContaining(directory.resolve("first/secret") + " must have 32 to 4096 bytes")
-                .hasMessageNotContaining("letmein");
+    void aShortSecretIsNotUsedAndItsFileIsNamed() throws Exception {
+        SSLSocketFactory client = (SSLSocketFactory) certificates.sockets(null);
+        try (Listening first = listening("first", "letmein", null);
+                Listening second = listening("second", "letmein", null)) {
+            assertThat(visit(client, first, "TLSv1.3")).isEqualTo("CN=first");
+            assertThat(visit(client, second, "TLSv1.3")).isEqualTo("CN=second");
+            assertThat(first.listener.certificates().alarms(Instant.now()).toString())
+                    .contains(directory.resolve("first/secret") + " must have 32 to 4096 bytes")
+                    .doesNotContain("letmein");
+        }
     }
 }

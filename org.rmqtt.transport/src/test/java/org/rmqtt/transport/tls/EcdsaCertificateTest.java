@@ -194,6 +194,7 @@ class EcdsaCertificateTest {
         assertThat(certificate.contextFor(MODERN, end)).isNotNull();
         assertUnused(certificate, end.plusSeconds(1), "expired at " + end);
         assertUnused(certificate, now.minusSeconds(1), "is not valid before");
+        assertThat(certificate.problem(now.minusSeconds(1)).orElseThrow()).endsWith("Check the system clock");
     }
 
     @Test
