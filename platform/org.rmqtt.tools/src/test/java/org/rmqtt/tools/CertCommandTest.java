@@ -212,6 +212,31 @@ class CertCommandTest {
     }
 
     @Test
+    void renewalReplacesALostEcdsaKeyAndKeepsTheRsaKey() throws Exception {
+        init();
+        String rsaKey = Files.readString(root.resolve("server.key"));
+        Files.delete(root.resolve("server-ecdsa.key"));
+
+        cert(0, "renew DIR server");
+
+        ecdsa("server");
+        assertThat(root.resolve("server.key")).hasContent(rsaKey);
+    }
+
+    @Test
+    void aDamagedEcdsaCertificateBlocksOnlyItsOwnRenewal() throws Exception {
+        init();
+        Files.writeString(root.resolve("server-ecdsa.pem"), "damaged");
+
+        cert(0, "issue DIR device pump");
+        assertThat(cert(0, "revoke DIR pump")).doesNotContain("server-ecdsa.pem");
+        assertThat(cert(0, "list DIR")).containsPattern("pump +device +revoked");
+        assertThat(cert(2, "renew DIR server"))
+                .contains("server-ecdsa.pem is not a certificate; move it and its key away");
+        assertThat(cert(0, "revoke DIR server")).contains("server-ecdsa.pem is not a certificate");
+    }
+
+    @Test
     void onlyAServerWhoseKeyIsGeneratedHereGetsAnEcdsaCertificate() throws Exception {
         init();
         csr("rsa");

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.rmqtt.api.tls.SubjectNames;
@@ -100,23 +101,34 @@ final class CaDirectory {
 
     /** The primary certificates that the nodes use, as far as this CA has issued them. */
     List<Issued> ofNodes() throws IOException {
-        return ofNodes(SERVER_FILE);
-    }
-
-    /** The same with their ECDSA certificates. */
-    List<Issued> allOfNodes() throws IOException {
-        return Stream.concat(ofNodes().stream(), ofNodes(Setup.ECDSA_FILE).stream())
-                .toList();
-    }
-
-    private List<Issued> ofNodes(String fileName) throws IOException {
         List<Issued> found = new ArrayList<>();
         for (Path home : homes()) {
-            if (Files.exists(home.resolve(fileName))) {
-                found.add(new Issued(nameOf(home), Pem.readCertificate(home.resolve(fileName))));
+            if (Files.exists(home.resolve(SERVER_FILE))) {
+                found.add(new Issued(nameOf(home), Pem.readCertificate(home.resolve(SERVER_FILE))));
             }
         }
         return found.stream().filter(this::isOwn).toList();
+    }
+
+    /** The same with their ECDSA certificates. A node runs without that one, so a damaged file must not block any command. */
+    List<Issued> allOfNodes() throws IOException {
+        List<Issued> found = new ArrayList<>(ofNodes());
+        for (Path home : homes()) {
+            readIfIntact(home.resolve(Setup.ECDSA_FILE))
+                    .map(certificate -> new Issued(nameOf(home), certificate))
+                    .filter(this::isOwn)
+                    .ifPresent(found::add);
+        }
+        return found;
+    }
+
+    /** Empty if the file is missing or has no certificate. */
+    static Optional<X509Certificate> readIfIntact(Path file) throws IOException {
+        try {
+            return Files.exists(file) ? Optional.of(Pem.readCertificate(file)) : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
     }
 
     /** Sorted by name, with the ECDSA certificates of a server last, and then from the oldest to the newest. */

@@ -138,18 +138,24 @@ public final class CertCommands implements Closeable {
             throws IOException, GeneralSecurityException {
         Path file = CaDirectory.ecdsaFile(primaryFile);
         boolean hasFile = !primary.isDevice() && Files.exists(file);
-        if (!hasFile && !(needsEcdsa(primary) && (hasNewKey || Files.exists(CaDirectory.keyFile(primaryFile))))) {
+        boolean storesKeys = hasNewKey || Files.exists(CaDirectory.keyFile(primaryFile));
+        if (!hasFile && !(needsEcdsa(primary) && storesKeys)) {
             return false;
         }
         Optional<PublicKey> key = Optional.empty();
         if (hasFile) {
-            Issued old = new Issued(primary.name(), Pem.readCertificate(file));
+            Issued old = new Issued(
+                    primary.name(),
+                    CaDirectory.readIfIntact(file)
+                            .orElseThrow(() -> new IllegalArgumentException(
+                                    file + " is not a certificate; move it and its key away")));
             require(
                     unrevoked(old.name()).contains(old),
                     file + " is revoked, or this CA has not issued it for " + old.name()
                             + "; move it and its key away");
             directory.files().put(directory.archiveFile(old), Pem.of(old.certificate()));
-            key = Optional.of(old.certificate().getPublicKey()).filter(any -> !hasNewKey);
+            boolean hasLostKey = storesKeys && Files.notExists(CaDirectory.keyFile(file));
+            key = Optional.of(old.certificate().getPublicKey()).filter(any -> !hasNewKey && !hasLostKey);
         } else {
             Path keyFile = CaDirectory.keyFile(file);
             require(hasNewKey || Files.notExists(keyFile), keyFile + " has no certificate; move it away");
@@ -248,6 +254,11 @@ public final class CertCommands implements Closeable {
                         .map(each -> each.certificate().getSerialNumber())
                         .toList()));
         issued.forEach(each -> out.println("Revoked " + name + ", serial " + each.serial()));
+        Path ecdsa = CaDirectory.ecdsaFile(directory.certificateFile(name));
+        if (Files.exists(ecdsa) && CaDirectory.readIfIntact(ecdsa).isEmpty()) {
+            out.println("Warning: " + ecdsa
+                    + " is not a certificate. If its serial is not listed above, revoke it with --serial");
+        }
         out.println("Updated " + directory.root().resolve(CaDirectory.CRL));
         instructions.useCrl();
         shared.warn(out);
