@@ -33,12 +33,20 @@ class StartFlagsIT {
         write("rmqtt.jar.1700000000.25.0.1.aot", "");
         write("bin/rmqttd", Files.readString(BrokerProcess.root().resolve("run/rmqttd")));
         write("runtime/release", "JAVA_VERSION=\"25.0.1\"");
-        Path java = write("runtime/bin/java", "#!/bin/sh\necho \" MaxHeapSize = $((${HEAP_GB:-1} << 30))\"\necho \"$@\"");
+        Path java =
+                write("runtime/bin/java", "#!/bin/sh\necho \" MaxHeapSize = $((${HEAP_GB:-1} << 30))\"\necho \"$@\"");
         assertThat(java.toFile().setExecutable(true)).isTrue();
     }
 
     private String arguments(String javaOptions, String variable) throws Exception {
-        return Tools.run(home, "env", "RMQTT_MACHINE=large", "RMQTT_JAVA_OPTS=-Xmx1g " + javaOptions, variable, "sh", "bin/rmqttd");
+        return Tools.run(
+                home,
+                "env",
+                "RMQTT_MACHINE=large",
+                "RMQTT_JAVA_OPTS=-Xmx1g " + javaOptions,
+                variable,
+                "sh",
+                "bin/rmqttd");
     }
 
     @Test
