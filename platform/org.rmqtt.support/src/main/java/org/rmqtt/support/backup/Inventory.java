@@ -34,6 +34,7 @@ public final class Inventory {
             "server.key",
             "server-ecdsa.pem",
             "server-ecdsa.key",
+            "ticket.secret",
             "issued",
             "certs");
 
