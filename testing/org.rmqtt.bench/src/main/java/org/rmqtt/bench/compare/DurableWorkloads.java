@@ -95,21 +95,21 @@ final class DurableWorkloads {
 
     /** A start with a million messages in a hundred thousand sessions. Its CPU time counts until the broker is idle. */
     static Map<String, Double> start(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-        Map<String, Double> figures = new TreeMap<>();
-        addStart(broker, "empty", figures);
+        Map<String, Double> results = new TreeMap<>();
+        addStart(broker, "empty", results);
         try (DurableLoad load = load(broker, SESSIONS, SESSIONS)) {
             load.publish(PAIRS, MILLION, PATIENCE);
             broker.killAndStart();
-            addStart(broker, "full", figures);
+            addStart(broker, "full", results);
         }
-        return figures;
+        return results;
     }
 
-    private static void addStart(BrokerUnderTest.Running broker, String state, Map<String, Double> figures)
+    private static void addStart(BrokerUnderTest.Running broker, String state, Map<String, Double> results)
             throws IOException {
         broker.settle();
-        figures.put("seconds, " + state, broker.startSeconds());
-        figures.put("CPU-seconds, " + state, new BrokerCpu(List.of(broker.pid())).seconds());
+        results.put("seconds, " + state, broker.startSeconds());
+        results.put("CPU-seconds, " + state, new BrokerCpu(List.of(broker.pid())).seconds());
     }
 
     /** The process is killed right after its last PUBACK. */
