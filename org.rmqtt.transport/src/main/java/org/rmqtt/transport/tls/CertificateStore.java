@@ -1,6 +1,7 @@
 package org.rmqtt.transport.tls;
 
 import io.netty.handler.ssl.SslContext;
+import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -240,7 +241,11 @@ public final class CertificateStore implements AutoCloseable {
         try {
             read(false);
             certificateFailure = "";
-            LOG.info("Listener {} reloaded the certificate {}", listener, settings.certificate());
+            LOG.info(
+                    "Listener {} reloaded the certificate {} (watched files: {})",
+                    listener,
+                    settings.certificate(),
+                    settings.files().stream().map(Path::toString).distinct().collect(Collectors.joining(", ")));
         } catch (RuntimeException e) {
             certificateFailure = "Listener " + listener + " failed to reload the certificate: " + e.getMessage()
                     + "; the previous certificate stays active";

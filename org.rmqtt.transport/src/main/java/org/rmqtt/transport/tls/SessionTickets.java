@@ -14,6 +14,9 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
@@ -27,6 +30,7 @@ final class SessionTickets {
             "Ignoring ticket_secret_file {}: this listener uses the JDK's TLS provider, which cannot share session ticket keys";
     private static final int LEAST_BYTES = 32;
     private static final int MOST_BYTES = 4096;
+    private static final Pattern MARKED_ASCII = Pattern.compile("\\uFEFF(\\p{ASCII}*)");
 
     /** Of each of the three parts of a key. */
     private static final int PART = 16;
@@ -98,11 +102,21 @@ final class SessionTickets {
         } catch (IOException e) {
             throw new IllegalArgumentException("the ticket_secret_file " + file + " cannot be read: " + e, e);
         }
-        byte[] secret = new String(bytes, StandardCharsets.ISO_8859_1).strip().getBytes(StandardCharsets.ISO_8859_1);
+        byte[] secret = decode(bytes).strip().getBytes(StandardCharsets.ISO_8859_1);
         if (secret.length < LEAST_BYTES || bytes.length > MOST_BYTES) {
             throw new IllegalArgumentException("the ticket_secret_file " + file + " must have " + LEAST_BYTES + " to "
                     + MOST_BYTES + " bytes; generate one with openssl rand -hex 32");
         }
         return secret;
+    }
+
+    /** An ASCII secret is the same with a byte order mark and in UTF-16. Any other content is binary, with a character per byte. */
+    private static String decode(byte[] bytes) {
+        return Stream.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)
+                .map(charset -> MARKED_ASCII.matcher(new String(bytes, charset)))
+                .filter(Matcher::matches)
+                .map(text -> text.group(1))
+                .findFirst()
+                .orElseGet(() -> new String(bytes, StandardCharsets.ISO_8859_1));
     }
 }

@@ -41,8 +41,10 @@ public final class TlsFilesCheck {
             checks.identity("ecdsa_cert", "ecdsa_key", "key_password");
             pairing = pairing(settings.path() + "ecdsa_cert", tls);
         }
-        return Stream.concat(checks.findings().stream(), pairing.stream())
-                .map(finding -> new Finding(finding.path(), Finding.Kind.WARNING, finding.text()));
+        return Stream.concat(
+                checks.findings().stream()
+                        .map(finding -> new Finding(finding.path(), Finding.Kind.WARNING, finding.text())),
+                pairing.stream());
     }
 
     private static Optional<Finding> pairing(String key, TlsSettings tls) {
