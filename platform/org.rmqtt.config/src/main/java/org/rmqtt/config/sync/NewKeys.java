@@ -66,18 +66,19 @@ public final class NewKeys {
         List<Found> all = new ArrayList<>();
         for (Entry entry : SettingsView.entries(loaded, catalog)) {
             Setting setting = entry.setting();
-            List<Found> found = new ArrayList<>(find(entry, sincePrevious, ""));
-            found.addAll(find(entry, sinceEarlier, EARLIER));
+            String key = isInherited(entry, loaded) ? "listener.defaults." + entry.property() : setting.key();
+            List<Found> found = new ArrayList<>(find(entry, key, sincePrevious, ""));
+            found.addAll(find(entry, key, sinceEarlier, EARLIER));
             all.addAll(found);
             if (mayBeLevel6
                     && found.stream().noneMatch(each -> each.step.values().isEmpty())) {
                 all.addAll(
                         isSet(setting.value()) && isInherited(entry, loaded)
                                 ? List.of(new Found(new RollbackStep(setting, List.of(), true, LEVEL_6)))
-                                : find(entry, sinceLevel6, LEVEL_6));
+                                : find(entry, key, sinceLevel6, LEVEL_6));
             }
         }
-        return all;
+        return all.stream().distinct().toList();
     }
 
     /** Whether the data is at a level that the previous release cannot read. */
@@ -99,7 +100,7 @@ public final class NewKeys {
     }
 
     /** An overridden value counts too, because the loader validates it. */
-    private static List<Found> find(Entry entry, List<String> lines, String onlyFor) {
+    private static List<Found> find(Entry entry, String key, List<String> lines, String onlyFor) {
         Setting setting = entry.setting();
         String name = file(setting) + " " + declaredName(entry);
         List<String[]> rules = lines.stream()
@@ -113,7 +114,7 @@ public final class NewKeys {
                 .toList()) {
             List<String> values = isNewKey ? List.of() : newValues(value, rules);
             if (isNewKey || !values.isEmpty()) {
-                Setting source = new Setting(setting.plugin(), setting.key(), value, List.of());
+                Setting source = new Setting(setting.plugin(), key, value, List.of());
                 found.add(new Found(new RollbackStep(source, values, false, onlyFor)));
             }
         }

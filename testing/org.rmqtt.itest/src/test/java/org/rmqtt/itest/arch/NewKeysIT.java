@@ -104,6 +104,15 @@ class NewKeysIT {
     }
 
     @Test
+    void anInheritedKeyIsNamedOnceAndAsItIsWritten() throws IOException {
+        String toml = "listener.tcp.b.addr = '127.0.0.1:2'\nlistener.defaults.trusted_proxies = ['10.0.0.1']";
+
+        assertThat(find(7, "rmqtt", toml, Map.of()))
+                .map(found -> found.setting().key())
+                .containsExactly("listener.defaults.trusted_proxies");
+    }
+
+    @Test
     void anInheritedRestrictionIsCopiedAndNotRemoved() throws IOException {
         assertThat(find(6, "rmqtt", "listener.defaults.allow_anonymous = false", Map.of()))
                 .map(NewKeys.Found::advice)
