@@ -224,6 +224,21 @@ class CertCommandTest {
     }
 
     @Test
+    void renewalWarnsOfAKeyThatIsDamagedOrDoesNotMatch() throws Exception {
+        init();
+        Files.writeString(root.resolve("server-ecdsa.key"), "");
+        assertThat(cert(0, "renew DIR server"))
+                .containsPattern("server-ecdsa.pem cannot be used: .* Move the key away");
+
+        Files.move(root.resolve("server-ecdsa.key"), root.resolve("empty"));
+        assertThat(cert(0, "renew DIR server")).doesNotContain("Warning");
+
+        Files.writeString(root.resolve("server.key"), Files.readString(root.resolve("server-ecdsa.key")));
+        assertThat(cert(0, "renew DIR server"))
+                .containsPattern("server.pem cannot be used: .* does not match .* --new-key");
+    }
+
+    @Test
     void aDamagedEcdsaCertificateBlocksOnlyItsOwnRenewal() throws Exception {
         init();
         Files.writeString(root.resolve("server-ecdsa.pem"), "damaged");

@@ -196,6 +196,10 @@ public final class CertCommands implements Closeable {
         }
         directory.files().put(file, Pem.of(renewed.certificate()));
         report(renewed, file, hasEcdsa);
+        instructions.checkKey(file, "Renew it with --new-key");
+        if (hasEcdsa) {
+            instructions.checkKey(CaDirectory.ecdsaFile(file), "Move the key away, and renew it again");
+        }
         List<String> dropped = old.hosts().stream()
                 .filter(host -> !renewed.hosts().contains(host))
                 .toList();

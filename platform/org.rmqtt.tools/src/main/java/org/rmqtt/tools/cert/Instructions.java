@@ -8,7 +8,9 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.tools.init.Setup;
+import org.rmqtt.tools.x509.Pem;
 
 /** Prints what to do with the files that a command has written. */
 record Instructions(CaDirectory directory, PrintStream out) {
@@ -32,6 +34,18 @@ record Instructions(CaDirectory directory, PrintStream out) {
                 out.println("To serve the ECDSA certificate, set in " + node.file() + ":");
                 printEcdsaKeys(node.installDir().resolve(Setup.ECDSA_FILE));
             }
+        }
+    }
+
+    /** Warns if the stored key of a certificate is damaged or belongs to another one. An encrypted key is not checked. */
+    void checkKey(Path certificate, String remedy) {
+        Path key = CaDirectory.keyFile(certificate);
+        try {
+            if (Files.exists(key) && !Pem.isEncrypted(key)) {
+                KeyMaterial.read(certificate, key, "");
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            out.println("Warning: " + certificate + " cannot be used: " + e.getMessage() + ". " + remedy);
         }
     }
 

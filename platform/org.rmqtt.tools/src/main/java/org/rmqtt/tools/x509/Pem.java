@@ -54,6 +54,17 @@ public final class Pem {
         return read(file, "X509 CRL", "a CRL", Pem::parseCrl);
     }
 
+    /** Whether a file has a key that needs a password. */
+    public static boolean isEncrypted(Path file) throws IOException {
+        return FileText.of(content(file)).text().contains("ENCRYPTED");
+    }
+
+    private static byte[] content(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(MAX_BYTES);
+        }
+    }
+
     static X509Certificate parseCertificate(byte[] der) throws GeneralSecurityException {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
@@ -69,10 +80,7 @@ public final class Pem {
 
     /** Parses the first block whose label matches a regular expression, or else the whole file as DER. */
     static <T> T read(Path file, String label, String expected, Parser<T> parser) throws IOException {
-        byte[] content;
-        try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(MAX_BYTES);
-        }
+        byte[] content = content(file);
         Matcher block = Pattern.compile("-----BEGIN " + label + "-----([^-]*)-----END ")
                 .matcher(FileText.of(content).text());
         try {
