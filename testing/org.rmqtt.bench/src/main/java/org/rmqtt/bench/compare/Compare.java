@@ -152,8 +152,9 @@ public final class Compare implements Callable<Integer> {
             peers = List.of(
                     "rmqtt", "rmqtt-equipped", "rmqtt-small", "rmqtt-cold", "rmqtt-new", "rmqtt-ram", "mosquitto");
             only = only == null ? QUICK : only;
-            rounds = 2;
-            seconds = 3;
+            CommandLine.ParseResult given = spec.commandLine().getParseResult();
+            rounds = given.hasMatchedOption("--rounds") ? rounds : 2;
+            seconds = given.hasMatchedOption("--seconds") ? seconds : 3;
         }
         Map<String, Workload> all = Workload.all();
         if (!brokerOptions.isEmpty()) {
