@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.state.PackedFilter;
 import org.rmqtt.state.Subscription;
@@ -46,7 +47,7 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
         return share;
     }
 
-    /** The log index at which it was made, or came to this node. */
+    /** The log index from which messages are routed to it, on this node or on one from which they follow its session. */
     public long since() {
         return since;
     }
@@ -113,7 +114,9 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
 
     @Override
     public void deliverRetainedOn(int loop, Message message, long after) {
-        if (isOn(loop) && since > after) {
+        // a message that follows a moved session must not overtake earlier ones, but one with QoS 0 does not follow
+        if (isOn(loop)
+                && (since > after || (options.qos().min(message.qos()) == QoS.AT_MOST_ONCE && !client.takes(after)))) {
             client.deliverRetained(message, this);
         }
     }

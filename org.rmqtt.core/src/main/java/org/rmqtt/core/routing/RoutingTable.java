@@ -28,6 +28,7 @@ import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandCost;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.state.Subscription;
 
@@ -671,7 +672,10 @@ public final class RoutingTable implements StateObserver {
         if (session == null) {
             throw new IllegalStateException("node " + ownNode + " has no session for " + client.clientId());
         }
-        LocalSubscription local = new LocalSubscription(session, subscription, applying);
+        InboxPlace place = client.inbox();
+        boolean hasMoved = place != null && subscription.since() < place.term();
+        long since = hasMoved ? Math.max(place.id(), subscription.since()) : applying;
+        LocalSubscription local = new LocalSubscription(session, subscription, since);
         subscription.setRoute(local);
         return local;
     }
