@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "يتطلب bridges.{0} ضبط {1}",
   linkHasNoTls: "{0} لا يستخدم TLS، لذا يُنقل السر والرسائل دون تشفير",
-  hostNotInCertificate: "{0} ليس من أسماء الشهادة ({1})، لذا سيرفضها الموقع. استخدم أحدها أو أضف الاسم: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} ليس من أسماء الشهادة ({1})، لذا سيرفضها الموقع. استخدم أحدها أو أضف الاسم: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "رُفض الاتصال",
   connectionLost: "انقطع الاتصال",
   connectionTimedOutAfter: "انتهت مهلة الاتصال بعد {0} ث",

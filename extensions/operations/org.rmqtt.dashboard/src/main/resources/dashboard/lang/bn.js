@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0}-এর জন্য {1} প্রয়োজন",
   linkHasNoTls: "{0}-এ TLS নেই, তাই সিক্রেট ও বার্তাগুলো এনক্রিপশন ছাড়াই পাঠানো হয়",
-  hostNotInCertificate: "{0} সার্টিফিকেটের নামগুলোর ({1}) মধ্যে নেই, তাই সাইট এটি প্রত্যাখ্যান করবে। সেগুলোর একটি ব্যবহার করুন, অথবা নামটি যোগ করুন: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} সার্টিফিকেটের নামগুলোর ({1}) মধ্যে নেই, তাই সাইট এটি প্রত্যাখ্যান করবে। সেগুলোর একটি ব্যবহার করুন, অথবা নামটি যোগ করুন: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "সংযোগ প্রত্যাখ্যাত",
   connectionLost: "সংযোগ বিচ্ছিন্ন হয়েছে",
   connectionTimedOutAfter: "{0} সেকেন্ড পরে সংযোগ টাইমআউট হয়েছে",

@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} erfordert {1}",
   linkHasNoTls: "{0} hat kein TLS, daher werden das Secret und die Nachrichten unverschlüsselt übertragen",
-  hostNotInCertificate: "{0} gehört nicht zu den Namen des Zertifikats ({1}), daher wird der Standort es ablehnen. Verwenden Sie einen davon oder fügen Sie den Namen hinzu: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} gehört nicht zu den Namen des Zertifikats ({1}), daher wird der Standort es ablehnen. Verwenden Sie einen davon oder fügen Sie den Namen hinzu: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "Verbindung abgelehnt",
   connectionLost: "Verbindung verloren",
   connectionTimedOutAfter: "Verbindungs-Timeout nach {0} s",

@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} requires {1}",
   linkHasNoTls: "{0} has no TLS, so the secret and the messages cross the network unencrypted",
-  hostNotInCertificate: "{0} is not among the names of the certificate ({1}), so the site will refuse it. Use one of them, or add the name: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} is not among the names of the certificate ({1}), so the site will refuse it. Use one of them, or add the name: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "connection refused",
   connectionLost: "connection lost",
   connectionTimedOutAfter: "connection timed out after {0} s",

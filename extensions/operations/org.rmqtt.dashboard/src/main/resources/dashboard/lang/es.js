@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} requiere {1}",
   linkHasNoTls: "{0} no tiene TLS, por lo que el secreto y los mensajes viajan sin cifrar",
-  hostNotInCertificate: "{0} no figura entre los nombres del certificado ({1}), por lo que la sede lo rechazará. Use uno de ellos o añada el nombre: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} no figura entre los nombres del certificado ({1}), por lo que la sede lo rechazará. Use uno de ellos o añada el nombre: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "conexión rechazada",
   connectionLost: "conexión perdida",
   connectionTimedOutAfter: "la conexión agotó el tiempo de espera tras {0} s",

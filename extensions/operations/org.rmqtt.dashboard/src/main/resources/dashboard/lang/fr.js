@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} nécessite {1}",
   linkHasNoTls: "{0} n’a pas de TLS : le secret et les messages circulent en clair",
-  hostNotInCertificate: "{0} ne figure pas parmi les noms du certificat ({1}) : le site le refusera. Utilisez l’un d’eux ou ajoutez le nom : rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} ne figure pas parmi les noms du certificat ({1}) : le site le refusera. Utilisez l’un d’eux ou ajoutez le nom : rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "connexion refusée",
   connectionLost: "connexion perdue",
   connectionTimedOutAfter: "timeout de connexion après {0} s",

@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} के लिए {1} ज़रूरी है",
   linkHasNoTls: "{0} में TLS नहीं है, इसलिए सीक्रेट और संदेश बिना एन्क्रिप्शन के भेजे जाते हैं",
-  hostNotInCertificate: "{0} प्रमाणपत्र के नामों ({1}) में नहीं है, इसलिए साइट इसे अस्वीकार करेगी। उनमें से किसी एक का उपयोग करें, या नाम जोड़ें: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} प्रमाणपत्र के नामों ({1}) में नहीं है, इसलिए साइट इसे अस्वीकार करेगी। उनमें से किसी एक का उपयोग करें, या नाम जोड़ें: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "कनेक्शन अस्वीकृत",
   connectionLost: "कनेक्शन टूट गया",
   connectionTimedOutAfter: "कनेक्शन {0} सेकंड बाद टाइमआउट हो गया",

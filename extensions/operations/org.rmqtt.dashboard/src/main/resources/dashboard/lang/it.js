@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} richiede {1}",
   linkHasNoTls: "{0} non ha TLS, quindi il segreto e i messaggi viaggiano in chiaro",
-  hostNotInCertificate: "{0} non è tra i nomi del certificato ({1}), quindi la sede lo rifiuterà. Usane uno oppure aggiungi il nome: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} non è tra i nomi del certificato ({1}), quindi la sede lo rifiuterà. Usane uno oppure aggiungi il nome: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "connessione rifiutata",
   connectionLost: "connessione persa",
   connectionTimedOutAfter: "timeout della connessione dopo {0} s",

@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} exige {1}",
   linkHasNoTls: "{0} não tem TLS, portanto o segredo e as mensagens trafegam sem criptografia",
-  hostNotInCertificate: "{0} não está entre os nomes do certificado ({1}), portanto o site o recusará. Use um deles ou adicione o nome: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} não está entre os nomes do certificado ({1}), portanto o site o recusará. Use um deles ou adicione o nome: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "conexão recusada",
   connectionLost: "conexão perdida",
   connectionTimedOutAfter: "timeout de conexão após {0} s",

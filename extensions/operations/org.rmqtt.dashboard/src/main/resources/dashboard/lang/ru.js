@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "для bridges.{0} требуется {1}",
   linkHasNoTls: "{0} не использует TLS, поэтому секрет и сообщения передаются без шифрования",
-  hostNotInCertificate: "{0} нет среди имён сертификата ({1}), поэтому площадка его отклонит. Укажите одно из них или добавьте имя: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} нет среди имён сертификата ({1}), поэтому площадка его отклонит. Укажите одно из них или добавьте имя: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "в соединении отказано",
   connectionLost: "соединение потеряно",
   connectionTimedOutAfter: "тайм-аут подключения через {0} с",

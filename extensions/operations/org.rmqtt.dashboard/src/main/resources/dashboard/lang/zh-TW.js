@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} 需要 {1}",
   linkHasNoTls: "{0} 未使用 TLS，密鑰和訊息將以明文在網路上傳輸",
-  hostNotInCertificate: "{0} 不在憑證的名稱（{1}）之中，站點將拒絕該憑證。請使用其中之一，或新增該名稱: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} 不在憑證的名稱（{1}）之中，站點將拒絕該憑證。請使用其中之一，或新增該名稱: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "連線遭拒絕",
   connectionLost: "連線中斷",
   connectionTimedOutAfter: "連線於 {0} 秒後逾時",

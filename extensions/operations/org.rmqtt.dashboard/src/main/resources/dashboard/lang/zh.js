@@ -810,7 +810,7 @@ export const server = {
   // Bridges
   bridgesRequires: "bridges.{0} 需要设置 {1}",
   linkHasNoTls: "{0} 未使用 TLS，密钥和消息将以明文在网络上传输",
-  hostNotInCertificate: "{0} 不在证书的名称（{1}）之中，站点将拒绝该证书。请使用其中之一，或添加该名称: rmqttd cert renew DIR server --host {2}",
+  hostNotInCertificate: "{0} 不在证书的名称（{1}）之中，站点将拒绝该证书。请使用其中之一，或添加该名称: rmqttd cert renew DIR NAME --host {2}",
   connectionRefused: "连接被拒绝",
   connectionLost: "连接中断",
   connectionTimedOutAfter: "连接在 {0} 秒后超时",

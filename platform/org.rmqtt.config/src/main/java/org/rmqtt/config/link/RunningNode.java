@@ -109,12 +109,13 @@ record RunningNode(
     }
 
     private void warnIfUnreplicated(List<String> warnings) {
-        if (listsCluster()) {
+        if (isClustered()) {
             warnings.add("the cluster does not replicate this configuration now, so only this node was changed");
         }
     }
 
-    private boolean listsCluster() {
+    @Override
+    public boolean isClustered() {
         return properties().getOrDefault(Catalog.PLUGINS_PID, Map.of()).get("default_startups")
                         instanceof String[] names
                 && List.of(names).stream().anyMatch(name -> name.startsWith("rmqtt-cluster-"));

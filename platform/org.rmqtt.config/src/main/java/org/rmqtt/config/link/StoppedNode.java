@@ -49,6 +49,11 @@ final class StoppedNode implements LinkStore {
     }
 
     @Override
+    public boolean isClustered() {
+        return started().stream().anyMatch(name -> name.startsWith("rmqtt-cluster-"));
+    }
+
+    @Override
     public void requireValid(String plugin, String key, Object value) {
         Section section = catalog.of(plugin);
         if (section == null) {
@@ -68,7 +73,7 @@ final class StoppedNode implements LinkStore {
         String place = store.changeWithSecrets(
                 KeyCatalog.pid(plugin), edit.apply(properties().getOrDefault(KeyCatalog.pid(plugin), Map.of())));
         handOverOverrides();
-        if (started().stream().anyMatch(name -> name.startsWith("rmqtt-cluster-"))) {
+        if (isClustered()) {
             warnings.add("no node runs on " + dataDir + ", so only this node of the cluster was changed. Copy the"
                     + " changes to the other nodes. On a running node, this command changes all nodes");
         }

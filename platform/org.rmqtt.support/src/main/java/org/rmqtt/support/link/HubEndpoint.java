@@ -61,8 +61,11 @@ record HubEndpoint(String server, HubCertificate.Trust trust) {
      */
     static HubEndpoint of(LinkStore store, String given, String ca, List<String> warnings) {
         List<String> found = new ArrayList<>();
-        List<HubEndpoint> endpoints = split(given).stream()
-                .map(each -> complete(store, each, ca, found))
+        List<String> addresses = split(given);
+        // the other nodes have certificates of their own, which are not stored here
+        boolean isOwn = addresses.size() == 1 || !store.isClustered();
+        List<HubEndpoint> endpoints = addresses.stream()
+                .map(each -> complete(store, each, isOwn, ca, found))
                 .toList();
         found.stream().distinct().forEach(warnings::add);
         List<HubCertificate.Trust> trusts = endpoints.stream()
@@ -93,7 +96,8 @@ record HubEndpoint(String server, HubCertificate.Trust trust) {
         return addresses;
     }
 
-    private static HubEndpoint complete(LinkStore store, String given, String ca, List<String> warnings) {
+    private static HubEndpoint complete(
+            LinkStore store, String given, boolean isOwn, String ca, List<String> warnings) {
         Matcher address = ADDRESS.matcher(given.isEmpty() ? "any" : given);
         if (!address.matches()) {
             throw new IllegalArgumentException(
@@ -124,10 +128,10 @@ record HubEndpoint(String server, HubCertificate.Trust trust) {
                 + path;
 
         certificate
-                .filter(each -> !each.isValidFor(host))
+                .filter(each -> isOwn && !each.isValidFor(host))
                 .ifPresent(each -> warnings.add(host
                         + " is not among the names of the certificate (" + String.join(", ", each.names())
-                        + "), so the site will refuse it. Use one of them, or add the name: rmqttd cert renew DIR server --host "
+                        + "), so the site will refuse it. Use one of them, or add the name: rmqttd cert renew DIR NAME --host "
                         + host));
         if (given.isEmpty() && isLoopback(host)) {
             warnings.add(

@@ -18,6 +18,9 @@ public interface LinkStore {
     /** Throws an {@link IllegalArgumentException} unless a key of a plug-in accepts a value. */
     void requireValid(String plugin, String key, Object value);
 
+    /** Whether the node starts a cluster plug-in. */
+    boolean isClustered();
+
     /** The file that a setting names. */
     Path file(String name);
 

@@ -24,6 +24,7 @@ class HubEndpointTest implements LinkStore {
 
     private final Map<String, Map<String, Object>> properties = new HashMap<>();
     private final List<String> warnings = new ArrayList<>();
+    private boolean isClustered;
 
     @TempDir
     Path directory;
@@ -67,6 +68,17 @@ class HubEndpointTest implements LinkStore {
         assertThat(warnings).hasSize(warning.isEmpty() ? 0 : 1).allMatch(each -> each.contains(warning));
     }
 
+    @Test
+    void theAddressesOfSeveralNodesAreNotComparedWithTheCertificateOfThisOne() {
+        isClustered = true;
+
+        HubEndpoint.of(this, "server, other", "", warnings);
+        assertThat(warnings).isEmpty();
+
+        HubEndpoint.of(this, "balancer", "", warnings);
+        assertThat(warnings).singleElement().asString().contains("balancer is not among the names");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"a b", "server,", ",tls://server", "tls://user:password@server", "fd00::1", "server\nout = ['#']"
@@ -105,6 +117,11 @@ class HubEndpointTest implements LinkStore {
     @Override
     public Map<String, Map<String, Object>> properties() {
         return properties;
+    }
+
+    @Override
+    public boolean isClustered() {
+        return isClustered;
     }
 
     @Override
