@@ -45,6 +45,7 @@ public final class EvictedQueue {
     private long weight;
     private boolean hasShares;
     long recoveredBytes;
+    boolean isRecoveredSizeExact;
 
     /** The record and the {@linkplain QueuePositions position} of a message. */
     public record Slot(long number, int position) {}
@@ -62,6 +63,11 @@ public final class EvictedQueue {
     /** The size of the topics and payloads that recovery has left in the journal. */
     public long recoveredBytes() {
         return recoveredBytes;
+    }
+
+    /** Whether {@link #recoveredBytes} is the sum of their sizes. After a failover it may be an estimate. */
+    public boolean isRecoveredSizeExact() {
+        return isRecoveredSizeExact;
     }
 
     /** Whether there is no message. */

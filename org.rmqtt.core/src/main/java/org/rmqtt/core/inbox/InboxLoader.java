@@ -70,6 +70,9 @@ public final class InboxLoader {
     /** The size of the entries that have not been restored to memory. */
     private long unrestoredBytes;
 
+    /** Whether that size includes averages, or entries that are gone. */
+    private boolean isSizeEstimated;
+
     /** {@code payload} is null if the message is in the entry. */
     private record Loaded(KeptEntryProto entry, Message payload, boolean isShared) {}
 
@@ -151,6 +154,7 @@ public final class InboxLoader {
         int before = index.size();
         index.addAll(other.index, which);
         unrestoredBytes += other.unrestoredBytes / Math.max(1, other.index.size()) * (index.size() - before);
+        isSizeEstimated = true;
     }
 
     private void index(long number, KeptEntryProto entry, MessageHeader known) throws InvalidProtocolBufferException {
@@ -166,6 +170,7 @@ public final class InboxLoader {
     private void skip(long number, Exception cause) {
         LOG.error("Lost record {} of an inbox, which cannot be parsed: {}", number, cause.getMessage());
         unreadable.add(number);
+        isSizeEstimated = true;
     }
 
     /**
@@ -357,6 +362,7 @@ public final class InboxLoader {
                 // a crash came between the record of the PUBREC, which earlier releases wrote without the entry's
                 // number, and the drop
                 log.drop(number);
+                isSizeEstimated = true;
                 continue;
             }
             addToFilter(inbox, i);
@@ -391,6 +397,7 @@ public final class InboxLoader {
         evicted = head == queue.length ? queueBacklog(inbox, evicted, !released.isEmpty()) : evicted;
         if (evicted != null) {
             evicted.recoveredBytes = unrestoredBytes;
+            evicted.isRecoveredSizeExact = !isSizeEstimated && backlog.isEmpty() && queue.length == index.size();
         }
         return new RecoveredContent(released, entries, sent, evicted, lastPacketId, pendingRetained, delayed);
     }

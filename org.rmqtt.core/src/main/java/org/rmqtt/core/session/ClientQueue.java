@@ -54,7 +54,7 @@ final class ClientQueue implements Iterable<Queued> {
         WaitingLine late;
         Reading reading;
         final Portion portion = new Portion(journal().node().env());
-        /** Of those that have been left to the journal; for a feed, what it had from the start does not count. */
+        /** Of those that have been left to the journal; for a feed that drops, an estimate from the recovery does not count. */
         long bytes;
 
         /** The average size of the recovered messages, if {@link #bytes} leaves them out. */
@@ -145,15 +145,15 @@ final class ClientQueue implements Iterable<Queued> {
         return near.bytes() + (far == null ? 0 : far.bytes + far.late.bytes());
     }
 
-    /** The same without QoS 0 messages, and with all that were recovered. */
+    /** The same with all that were recovered, even if their size is an estimate. No message is dropped because of it. */
+    long estimatedBytes() {
+        return near.bytes()
+                + (far == null ? 0 : Math.max(far.bytes, far.uncountedAverage * far.unread()) + far.late.bytes());
+    }
+
+    /** {@link #estimatedBytes} without QoS 0 messages. */
     long storedBytes() {
-        long first = near.bytes() - near.qos0Bytes();
-        return far == null
-                ? first
-                : first
-                        + Math.max(far.bytes, far.uncountedAverage * far.unread())
-                        + far.late.bytes()
-                        - far.late.qos0Bytes();
+        return estimatedBytes() - near.qos0Bytes() - (far == null ? 0 : far.late.qos0Bytes());
     }
 
     /** The oldest message, which stays; null if there is none, or if it is to be read first. */
@@ -248,7 +248,8 @@ final class ClientQueue implements Iterable<Queued> {
     void put(EvictedQueue shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
         far.isRecovered = true;
-        far.bytes = outbound.queuePolicy().countsRecovered() ? shelf.recoveredBytes() : 0;
+        boolean counts = shelf.isRecoveredSizeExact() || outbound.queuePolicy().countsRecovered();
+        far.bytes = counts ? shelf.recoveredBytes() : 0;
         far.uncountedAverage = (shelf.recoveredBytes() - far.bytes) / Math.max(1, shelf.size());
     }
 

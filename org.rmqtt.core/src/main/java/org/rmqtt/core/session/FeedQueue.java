@@ -78,7 +78,7 @@ public final class FeedQueue implements QueuePolicy {
     /** The same with a policy for a full queue. */
     public void bound(FeedSettings settings) {
         setLimits(settings);
-        if (kind.isSiteLink()) {
+        if (leases == null) {
             trim();
         }
     }
@@ -142,7 +142,7 @@ public final class FeedQueue implements QueuePolicy {
     @Override
     public double usage() {
         long messages = (long) outbound.queued() + (leases == null ? 0 : leases.size());
-        long bytes = outbound.queue().bytes() + (leases == null ? 0 : leases.bytes());
+        long bytes = outbound.queue().estimatedBytes() + (leases == null ? 0 : leases.bytes());
         int limit = granted != null && whenFull == null ? outbound.maxQueued() : maxMessages;
         double own = Math.max((double) messages / limit, (double) bytes / maxBytes);
         return messages == 0 ? 0 : Math.max(own, outbound.capacity().quotaUsage());
@@ -332,7 +332,7 @@ public final class FeedQueue implements QueuePolicy {
                 .toList();
         return new Feed.Queue(
                 (long) outbound.queued() + sent.size(),
-                outbound.queue().bytes()
+                outbound.queue().estimatedBytes()
                         + sent.stream().mapToLong(FeedQueue::bytesOf).sum(),
                 sent.isEmpty() ? oldestQueued : sent.get(0).createdMillis(),
                 dropped);
@@ -352,7 +352,7 @@ public final class FeedQueue implements QueuePolicy {
         return leases == null || leases.size() == 0
                 ? new Feed.Queue(
                         (long) outbound.queued() + outbound.inflight(),
-                        outbound.queue().bytes(),
+                        outbound.queue().estimatedBytes(),
                         oldest,
                         dropped)
                 : new Feed.Queue(

@@ -55,7 +55,7 @@ sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
         return true;
     }
 
-    /** Whether the size of a recovered backlog counts, although it is an estimate after a failover. */
+    /** Whether the size of a recovered backlog counts even if it is an estimate, as after a failover. */
     default boolean countsRecovered() {
         return true;
     }

@@ -2,9 +2,11 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -13,6 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.broker.DropView;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.core.recovery.MemoryJournal;
@@ -85,6 +89,54 @@ class LazyStartTest extends ClusterScenario {
         SimClient last = devices.get(devices.size() - 1);
         assertThat(inMemory(last)).isZero();
         return last;
+    }
+
+    private Feed openPaused(int maxMessages) {
+        FeedSettings settings =
+                new FeedSettings("f", Set.of("t"), Set.of(), 1, maxMessages, 100_000, Duration.ofDays(1), false);
+        Feed feed = runtime(1).feed(settings, batch -> {});
+        feed.setPaused(true);
+        await(feed.ready());
+        settle();
+        return feed;
+    }
+
+    private void publishKilobytes(int count) {
+        SimClient publisher = clean("publisher", 1);
+        for (int i = 0; i < count; i++) {
+            publish(publisher, "t", "x".repeat(999));
+        }
+        settle();
+    }
+
+    /** Restarts a node with a feed of 100 messages, each of 1,000 bytes with its topic. The first is in flight, and outside the limits. */
+    private void fillFeedAndRestart() {
+        create();
+        cluster.start();
+        openPaused(1000);
+        publishKilobytes(100);
+        cluster.node(1).kill();
+        cluster.start();
+    }
+
+    @Test
+    void theUnreadMessagesOfAFeedCountTowardsItsSize() {
+        fillFeedAndRestart();
+        Feed feed = openPaused(1000);
+        assertThat(feed.queue().messages()).isEqualTo(100);
+        assertThat(feed.queue().bytes()).isEqualTo(99_000);
+
+        publishKilobytes(10);
+
+        assertThat(feed.queue().dropped()).isEqualTo(9);
+        assertThat(feed.queue().bytes()).isEqualTo(100_000);
+    }
+
+    @Test
+    void aLoweredLimitOfAFeedAppliesToItsBacklog() {
+        fillFeedAndRestart();
+
+        assertThat(openPaused(30).queue().messages()).isEqualTo(1 + 30);
     }
 
     private int inMemory(SimClient device) {
