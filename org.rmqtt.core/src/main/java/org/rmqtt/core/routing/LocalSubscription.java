@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.state.PackedFilter;
 import org.rmqtt.state.Subscription;
@@ -47,7 +46,7 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
         return share;
     }
 
-    /** The log index from which messages are routed to it, on this node or on one from which they follow its session. */
+    /** The log index from which messages are routed to it, here or on a node from which its session has moved. */
     public long since() {
         return since;
     }
@@ -114,9 +113,7 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
 
     @Override
     public void deliverRetainedOn(int loop, Message message, long after) {
-        // a message that follows a moved session must not overtake earlier ones, but one with QoS 0 does not follow
-        if (isOn(loop)
-                && (since > after || (options.qos().min(message.qos()) == QoS.AT_MOST_ONCE && !client.takes(after)))) {
+        if (isOn(loop) && since > after) {
             client.deliverRetained(message, this);
         }
     }

@@ -672,6 +672,7 @@ public final class RoutingTable implements StateObserver {
         if (session == null) {
             throw new IllegalStateException("node " + ownNode + " has no session for " + client.clientId());
         }
+        // what was routed before a move follows the session in order, and must not also come as a retained message
         InboxPlace place = client.inbox();
         boolean hasMoved = place != null && subscription.since() < place.term();
         long since = hasMoved ? Math.max(place.id(), subscription.since()) : applying;

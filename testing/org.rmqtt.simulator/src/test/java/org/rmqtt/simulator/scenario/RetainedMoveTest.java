@@ -38,14 +38,12 @@ class RetainedMoveTest extends ClusterScenario {
     }
 
     @Seeded
-    void qos2MessagesArriveOnceAndInOrder(long seed) {
-        SimClient subscriber = moveBetweenMessages(seed, QoS.EXACTLY_ONCE);
-
-        assertThat(subscriber.received()).containsExactly("first", "second");
+    void qos1MessagesArriveInOrder(long seed) {
+        assertThat(moveBetweenMessages(seed, QoS.AT_LEAST_ONCE).received()).containsExactly("first", "second");
     }
 
     @Seeded
-    void theLastQos0MessageArrivesAlthoughItDoesNotFollowTheSession(long seed) {
-        assertThat(moveBetweenMessages(seed, QoS.AT_MOST_ONCE).received()).endsWith("second");
+    void qos2MessagesArriveOnceAndInOrder(long seed) {
+        assertThat(moveBetweenMessages(seed, QoS.EXACTLY_ONCE).received()).containsExactly("first", "second");
     }
 }
