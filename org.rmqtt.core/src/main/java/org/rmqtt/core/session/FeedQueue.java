@@ -324,14 +324,14 @@ public final class FeedQueue implements QueuePolicy {
         return count;
     }
 
-    /** The reader of a feed counts its window itself; a link's connection does not. */
-    private Feed.Queue withInflight(long oldestQueued) {
-        List<Message> sent = outbound.inflightMessages().window().inOrder().stream()
-                .map(inflight -> inflight.message)
+    /** The queue with the size and the age of some in-flight messages. */
+    private Feed.Queue with(List<Inflight> inflight, int inflightCount, long oldestQueued) {
+        List<Message> sent = inflight.stream()
+                .map(each -> each.message)
                 .filter(Objects::nonNull)
                 .toList();
         return new Feed.Queue(
-                (long) outbound.queued() + sent.size(),
+                (long) outbound.queued() + inflightCount,
                 outbound.queue().estimatedBytes()
                         + sent.stream().mapToLong(FeedQueue::bytesOf).sum(),
                 sent.isEmpty() ? oldestQueued : sent.get(0).createdMillis(),
@@ -347,14 +347,14 @@ public final class FeedQueue implements QueuePolicy {
         Queued head = outbound.queue().peek();
         long oldest = head == null ? 0 : head.message().createdMillis();
         if (granted != null) {
-            return withInflight(oldest);
+            List<Inflight> sent = outbound.inflightMessages().window().inOrder().stream()
+                    .filter(each -> each.message != null)
+                    .toList();
+            return with(sent, sent.size(), oldest);
         }
+        // the reader of a feed adds the size of the messages that it has got
         return leases == null || leases.size() == 0
-                ? new Feed.Queue(
-                        (long) outbound.queued() + outbound.inflight(),
-                        outbound.queue().estimatedBytes(),
-                        oldest,
-                        dropped)
+                ? with(outbound.inflightMessages().awaitingResend(), outbound.inflight(), oldest)
                 : new Feed.Queue(
                         (long) outbound.queued() + leases.size(),
                         outbound.queue().bytes() + leases.bytes(),

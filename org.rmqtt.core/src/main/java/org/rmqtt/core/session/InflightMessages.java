@@ -166,6 +166,15 @@ public final class InflightMessages {
         return resend != null;
     }
 
+    /** The in-flight messages that this connection has not got yet, the oldest first. */
+    List<Inflight> awaitingResend() {
+        return resend == null
+                ? List.of()
+                : resend.stream()
+                        .filter(each -> window.get(each.packetId) == each)
+                        .toList();
+    }
+
     /** How many messages could be in flight now, and so wait only for their commit. */
     int unusedWindow() {
         return outbound.maySendAtOnce() ? quota : 0;

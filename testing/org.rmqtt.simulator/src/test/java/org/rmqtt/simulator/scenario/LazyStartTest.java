@@ -124,12 +124,12 @@ class LazyStartTest extends ClusterScenario {
         fillFeedAndRestart();
         Feed feed = openPaused(1000);
         assertThat(feed.queue().messages()).isEqualTo(100);
-        assertThat(feed.queue().bytes()).isEqualTo(99_000);
+        assertThat(feed.queue().bytes()).isEqualTo(100_000);
 
         publishKilobytes(10);
 
         assertThat(feed.queue().dropped()).isEqualTo(9);
-        assertThat(feed.queue().bytes()).isEqualTo(100_000);
+        assertThat(feed.queue().bytes()).isEqualTo(101_000);
     }
 
     @Test
