@@ -127,7 +127,15 @@ public final class SimClient {
 
     /** A message that this client has passed to its application; {@code visit} indexes {@link #visits}, and {@code millis} excludes the delay by its {@link Pace}. */
     public record Delivery(
-            String topic, String text, QoS qos, int packetId, int visit, boolean dup, int length, long millis) {}
+            String topic,
+            String text,
+            QoS qos,
+            int packetId,
+            int visit,
+            boolean dup,
+            boolean retain,
+            int length,
+            long millis) {}
 
     /** One connection. */
     public static final class Visit {
@@ -841,6 +849,7 @@ public final class SimClient {
                     packetId,
                     visits.size() - 1,
                     publish.dup(),
+                    publish.retain(),
                     publish.payload().length,
                     now() - delayMillis));
         }

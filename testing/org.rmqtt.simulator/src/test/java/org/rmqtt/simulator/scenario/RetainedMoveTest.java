@@ -34,6 +34,7 @@ class RetainedMoveTest extends ClusterScenario {
         until("both messages are acknowledged", publisher::isQuiet);
         until("the subscriber is connected", subscriber::isConnected);
         settle();
+        assertThat(subscriber.deliveries()).as("live messages").noneMatch(SimClient.Delivery::retain);
         return subscriber;
     }
 
