@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -18,10 +19,6 @@ final class ReleaseSteps {
     private static final String CONFIG = "/opt/rmqtt/config/rmqtt.toml";
     private static final String NEW_KEY = "mqtt.store_full.session_expiry_interval";
     private static final String TO_REMOVE = "before a rollback";
-
-    /** The files of the previous release have keys that only the one before it lacks. */
-    private static final String EARLIER_RELEASE = "the release 4673d78a";
-
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```(\\w+)\n(.*?)```");
 
     private ReleaseSteps() {}
@@ -89,9 +86,15 @@ final class ReleaseSteps {
                 }
             }
         }
+        Predicate<String> concernsTarget = concernsTarget(asked);
         Model.eventually("no new key is left", () -> assertThat(update(asked).getAsJsonArray("new_keys"))
-                .filteredOn(key -> !key.toString().contains(EARLIER_RELEASE))
-                .isEmpty());
+                .noneMatch(key -> concernsTarget.test(key.toString())));
+    }
+
+    /** The files of the previous release have keys that 4673d78a lacks. A release of level 6 lacks them too. */
+    private static Predicate<String> concernsTarget(Node node) throws Exception {
+        boolean isLevel6 = update(node).get("level").getAsInt() == 6;
+        return warning -> isLevel6 || !warning.contains("the release 4673d78a");
     }
 
     private static String status(Node node) throws Exception {
@@ -136,7 +139,8 @@ final class ReleaseSteps {
                             .anyMatch(line -> line.contains("errors: 0"))
                             // the chart sets that key, and its rollback removes it
                             .filteredOn(line -> stage.site().deployment != Deployment.HELM || !line.contains(NEW_KEY))
-                            .noneMatch(line -> line.contains(TO_REMOVE) && !line.contains(EARLIER_RELEASE));
+                            .filteredOn(concernsTarget(node))
+                            .noneMatch(line -> line.contains(TO_REMOVE));
                 } else {
                     assertThat(command).as("a command of the guide").startsWith("rmqttd ");
                     node.exec(command);
