@@ -42,6 +42,11 @@ class KafkaIT extends Outages {
 
     private final int securePort = BrokerProcess.freePort();
 
+    /** The server listens on the first port, and advertises the second. */
+    private final int proxiedPort = BrokerProcess.freePort();
+
+    private final int proxyPort = BrokerProcess.freePort();
+
     private final TokenIssuer issuer = new TokenIssuer();
 
     KafkaIT() throws IOException, GeneralSecurityException {
@@ -63,9 +68,10 @@ class KafkaIT extends Outages {
 process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=127.0.0.1:%2$d
-listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d,SASL_SSL://127.0.0.1:%3$d
+listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d,SASL_SSL://127.0.0.1:%3$d,PROXIED://127.0.0.1:%5$d
+advertised.listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d,SASL_SSL://127.0.0.1:%3$d,PROXIED://127.0.0.1:%6$d
 controller.listener.names=CONTROLLER
-listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL,PROXIED:PLAINTEXT
 sasl.enabled.mechanisms=PLAIN,OAUTHBEARER
 listener.name.sasl_ssl.oauthbearer.sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="kafka";
 listener.name.sasl_ssl.oauthbearer.sasl.server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler
@@ -83,7 +89,7 @@ group.initial.rebalance.delay.ms=0
 broker.session.timeout.ms=3000
 broker.heartbeat.interval.ms=500
 """
-                        .formatted(port, BrokerProcess.freePort(), securePort, jwks));
+                        .formatted(port, BrokerProcess.freePort(), securePort, jwks, proxiedPort, proxyPort));
         Tools.run(
                 folder,
                 Jvm.server(
@@ -133,10 +139,15 @@ broker.heartbeat.interval.ms=500
 
     @Override
     List<String> stored() throws Exception {
-        try (var consumer = consumer("out")) {
-            return Numbers.read(ALL, () -> {
+        return stored("out", ALL);
+    }
+
+    private List<String> stored(String topic, int count) throws Exception {
+        try (var consumer = consumer(topic)) {
+            return Numbers.read(count, () -> {
                 List<String> some = new ArrayList<>();
-                consumer.poll(Duration.ofSeconds(1)).forEach(record -> some.add(record.value()));
+                consumer.poll(Duration.ofSeconds(1))
+                        .forEach(record -> some.add(record.value().strip()));
                 return some;
             });
         }
@@ -206,6 +217,27 @@ broker.heartbeat.interval.ms=500
         assertThat(json.key()).isNull();
         assertThat(json.partition()).isEqualTo(2);
         assertThat(json.value()).contains("\"topic\":\"a/b/c\"", "\"payload\":\"rich\",\"encoding\":\"plain\"");
+    }
+
+    /** Kafka accepts any sequence number from a producer that is new to a partition, and then rejects all earlier ones. */
+    @Test
+    void aFirstBatchThatIsRetriedIsNotOvertaken() throws Exception {
+        List<String> texts = Numbers.texts(0, 20);
+        String padding = " ".repeat(100_000);
+        String settings = Bridged.bridge("retried", "servers = '127.0.0.1:" + proxyPort + "'; paused = true")
+                + entry("local.topic_filter = 'retried'; remote.topic = 'retried'; remote.partition = 0");
+        try (KafkaProxy proxy = new KafkaProxy(proxyPort, proxiedPort);
+                Probe probe = new Probe("p", broker.port())) {
+            broker.set(egress, settings);
+            for (String text : texts) {
+                probe.publish("retried", text + padding);
+            }
+            broker.set(egress, settings.replace("paused = true", "paused = false"));
+
+            broker.await(egress + "/retried", "sent", texts.size());
+            assertThat(stored("retried", texts.size())).isEqualTo(texts);
+            assertThat(proxy.hasCorrupted()).isTrue();
+        }
     }
 
     @Test

@@ -144,10 +144,7 @@ final class ClientProperties {
         long millis = REQUEST_TIMEOUT.plus(transferTime.apply(bytes)).toMillis();
         // the producer requires a value below delivery.timeout.ms
         all.putIfAbsent("request.timeout.ms", Long.toString(Math.min(Integer.MAX_VALUE / 2, millis)));
-        if (isProducer) {
-            // the timeout of a request includes its wait behind others
-            all.putIfAbsent("max.in.flight.requests.per.connection", "1");
-        } else if (!all.containsKey("group.protocol")) {
+        if (!isProducer && !all.containsKey("group.protocol")) {
             all.putIfAbsent("session.timeout.ms", "45000");
         }
     }

@@ -77,11 +77,10 @@ final class KafkaOut implements Link {
         config.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, 0);
         config.putIfAbsent(ProducerConfig.BATCH_SIZE_CONFIG, 128 * 1024);
         config.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, 1);
-        if (!config.getOrDefault(ProducerConfig.ACKS_CONFIG, "all").toString().matches("all|-1")
-                || "false".equals(config.get(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG))) {
-            // without idempotence only this keeps the order
-            config.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
-        }
+        // Idempotence does not order a producer's first batches for a partition. If the second one overtakes a retry of
+        // the first, Kafka rejects that forever (KAFKA-14359). A request's timeout also includes its wait behind
+        // others.
+        config.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
 
         producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         sender = new TopicSender(site, producer, probe, missing);
