@@ -139,15 +139,16 @@ broker.heartbeat.interval.ms=500
 
     @Override
     List<String> stored() throws Exception {
-        return stored("out", ALL);
+        return stored("out", ALL, "");
     }
 
-    private List<String> stored(String topic, int count) throws Exception {
+    /** The numbers in a topic, without the padding that follows each. */
+    private List<String> stored(String topic, int count, String padding) throws Exception {
         try (var consumer = consumer(topic)) {
             return Numbers.read(count, () -> {
                 List<String> some = new ArrayList<>();
                 consumer.poll(Duration.ofSeconds(1))
-                        .forEach(record -> some.add(record.value().strip()));
+                        .forEach(record -> some.add(record.value().replace(padding, "")));
                 return some;
             });
         }
@@ -235,7 +236,7 @@ broker.heartbeat.interval.ms=500
             broker.set(egress, settings.replace("paused = true", "paused = false"));
 
             broker.await(egress + "/retried", "sent", texts.size());
-            assertThat(stored("retried", texts.size())).isEqualTo(texts);
+            assertThat(stored("retried", texts.size(), padding)).isEqualTo(texts);
             assertThat(proxy.hasCorrupted()).isTrue();
         }
     }

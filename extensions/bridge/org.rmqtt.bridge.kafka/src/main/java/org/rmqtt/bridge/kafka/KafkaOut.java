@@ -78,8 +78,7 @@ final class KafkaOut implements Link {
         config.putIfAbsent(ProducerConfig.BATCH_SIZE_CONFIG, 128 * 1024);
         config.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, 1);
         // Idempotence does not order a producer's first batches for a partition. If the second one overtakes a retry of
-        // the first, Kafka rejects that forever (KAFKA-14359). A request's timeout also includes its wait behind
-        // others.
+        // the first, Kafka rejects that forever. A request's timeout also includes its wait behind others.
         config.putIfAbsent(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
 
         producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
