@@ -30,9 +30,8 @@
     <rmqtt.url>https://example.org/rmqtt</rmqtt.url>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- Karaf 4.4 does not run on Java 25, and applications on Java 17 embed the broker -->
-    <maven.compiler.release>17</maven.compiler.release>
-    <compiler.lints>all,-processing</compiler.lints>
+    <maven.compiler.release>25</maven.compiler.release>
+    <compiler.lints>all,-processing,-this-escape</compiler.lints>
 
     <!-- bnd: export, resolver and testing exist together only up to 7.2.1 -->
     <bnd.version>7.2.1</bnd.version>
@@ -363,13 +362,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- Java 17 does not know the lint this-escape. -->
-    <profile>
-      <id>newer-compiler</id>
-      <activation><jdk>[21,)</jdk></activation>
-      <properties><compiler.lints>all,-processing,-this-escape</compiler.lints></properties>
-    </profile>
-  </profiles>
 </project>
