@@ -154,8 +154,7 @@
 
     <!-- build -->
     <spotless.version>3.12.0</spotless.version>
-    <!-- later versions would reformat 300 files -->
-    <palantir.version>2.71.0</palantir.version>
+    <palantir.version>2.103.0</palantir.version>
     <protobuf-plugin.version>5.1.14</protobuf-plugin.version>
     <jacoco.version>0.8.16</jacoco.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>

@@ -48,8 +48,9 @@ public final class HostConnector {
         Deque<InetAddress> preferred = new ArrayDeque<>();
         Deque<InetAddress> others = new ArrayDeque<>();
         int length = addresses.get(0).getAddress().length;
-        addresses.stream().distinct().forEach(address -> (address.getAddress().length == length ? preferred : others)
-                .add(address));
+        addresses.stream()
+                .distinct()
+                .forEach(address -> (address.getAddress().length == length ? preferred : others).add(address));
         List<InetAddress> all = new ArrayList<>();
         while (!preferred.isEmpty() || !others.isEmpty()) {
             Optional.ofNullable(preferred.poll()).ifPresent(all::add);

@@ -125,14 +125,13 @@ public final class PropertySet {
             if (value == null) {
                 return this;
             }
-            boolean fits =
-                    switch (property.type()) {
-                        case BYTE, TWO_BYTE, VARIABLE_BYTE -> value instanceof Integer;
-                        case FOUR_BYTE -> value instanceof Long;
-                        case UTF8 -> value instanceof String;
-                        case BINARY -> value instanceof byte[];
-                        case UTF8_PAIR -> false;
-                    };
+            boolean fits = switch (property.type()) {
+                case BYTE, TWO_BYTE, VARIABLE_BYTE -> value instanceof Integer;
+                case FOUR_BYTE -> value instanceof Long;
+                case UTF8 -> value instanceof String;
+                case BINARY -> value instanceof byte[];
+                case UTF8_PAIR -> false;
+            };
             if (!fits) {
                 throw new IllegalArgumentException(property + " does not accept a " + value.getClass());
             }

@@ -44,9 +44,11 @@ public final class FileChecks {
 
     /** Checks the file of a {@link CaBundle}, and warns of its expired certificates. */
     public FileChecks caBundle(String key) {
-        return read(key, file -> new CaBundle(KeyMaterial.authorities(file))
-                .warnings(Instant.now())
-                .forEach(warning -> add(key, Finding.Kind.WARNING, warning)));
+        return read(
+                key,
+                file -> new CaBundle(KeyMaterial.authorities(file))
+                        .warnings(Instant.now())
+                        .forEach(warning -> add(key, Finding.Kind.WARNING, warning)));
     }
 
     /** Checks a certificate and its private key, which is in the certificate's file unless its key is set. */

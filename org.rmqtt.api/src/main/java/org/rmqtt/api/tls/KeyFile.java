@@ -209,12 +209,11 @@ record KeyFile(Path path, List<Block> blocks) {
             return " is not " + wanted + ": it contains no PEM, DER or PKCS#12 data";
         }
         Block first = blocks.get(0);
-        String found =
-                switch (first.type()) {
-                    case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST" -> "a certificate signing request";
-                    case "PUBLIC KEY", "RSA PUBLIC KEY" -> "a public key";
-                    default -> first.isKey() ? "a private key" : first.isCertificate() ? "a certificate" : first.type();
-                };
+        String found = switch (first.type()) {
+            case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST" -> "a certificate signing request";
+            case "PUBLIC KEY", "RSA PUBLIC KEY" -> "a public key";
+            default -> first.isKey() ? "a private key" : first.isCertificate() ? "a certificate" : first.type();
+        };
         return " is " + found + ", not " + wanted;
     }
 }

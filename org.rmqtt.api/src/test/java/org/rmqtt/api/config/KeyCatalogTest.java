@@ -9,11 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyCatalogTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             jwks | https://u:p@a/keys | true
             jwks | https://a/keys?key=k | true
             jwks | https://a/keys | false

@@ -27,9 +27,11 @@ class PeerNetworkTest {
 
     @AfterEach
     void leavesNoThread() {
-        until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("rmqtt-peer")
-                        || thread.getName().startsWith("grpc-")));
+        until(
+                "no thread is left",
+                () -> Thread.getAllStackTraces().keySet().stream()
+                        .noneMatch(thread -> thread.getName().startsWith("rmqtt-peer")
+                                || thread.getName().startsWith("grpc-")));
     }
 
     @Test

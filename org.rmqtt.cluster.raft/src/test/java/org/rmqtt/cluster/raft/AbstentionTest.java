@@ -94,8 +94,9 @@ class AbstentionTest {
         Server preferred = startAbstaining(0);
         List<Server> others = List.of(start(1), start(2));
 
-        until("another peer leads", () -> others.stream()
-                .anyMatch(other -> other.info().isLeader()));
+        until(
+                "another peer leads",
+                () -> others.stream().anyMatch(other -> other.info().isLeader()));
         assertThat(preferred.info().isLeader()).isFalse();
     }
 

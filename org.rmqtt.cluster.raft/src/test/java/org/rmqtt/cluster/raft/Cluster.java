@@ -107,8 +107,9 @@ final class Cluster implements AutoCloseable {
 
     /** All members have the same commands in the same order. */
     void awaitEqual(long commands) {
-        until("all have " + commands + " commands", () -> all().stream()
-                .allMatch(member -> member.state.applied() == commands));
+        until(
+                "all have " + commands + " commands",
+                () -> all().stream().allMatch(member -> member.state.applied() == commands));
         long hash = all().iterator().next().state.hash();
         until("all are equal", () -> all().stream().allMatch(member -> member.state.hash() == hash));
     }

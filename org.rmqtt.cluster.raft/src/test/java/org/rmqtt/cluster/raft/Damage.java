@@ -28,17 +28,16 @@ enum Damage {
             Files.delete(file);
             return true;
         }
-        byte[] after =
-                switch (this) {
-                    case MISSING, EMPTY -> new byte[0];
-                    case SHORTENED -> Arrays.copyOf(before, random.nextInt(before.length));
-                    case STALE -> Files.readAllBytes(earlier);
-                    case FLIPPED_BIT -> {
-                        byte[] flipped = before.clone();
-                        flipped[random.nextInt(flipped.length)] ^= (byte) (1 << random.nextInt(8));
-                        yield flipped;
-                    }
-                };
+        byte[] after = switch (this) {
+            case MISSING, EMPTY -> new byte[0];
+            case SHORTENED -> Arrays.copyOf(before, random.nextInt(before.length));
+            case STALE -> Files.readAllBytes(earlier);
+            case FLIPPED_BIT -> {
+                byte[] flipped = before.clone();
+                flipped[random.nextInt(flipped.length)] ^= (byte) (1 << random.nextInt(8));
+                yield flipped;
+            }
+        };
         Files.write(file, after);
         return !Arrays.equals(before, after);
     }

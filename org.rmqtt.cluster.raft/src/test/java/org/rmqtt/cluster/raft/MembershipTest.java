@@ -23,8 +23,10 @@ class MembershipTest {
     Path folder;
 
     private static void awaitMembers(Cluster cluster, int count) {
-        until(count + " members", () -> cluster.all().stream()
-                .allMatch(member -> member.node.status().members().size() == count));
+        until(
+                count + " members",
+                () -> cluster.all().stream()
+                        .allMatch(member -> member.node.status().members().size() == count));
     }
 
     @Test

@@ -80,8 +80,10 @@ class OutcomesTest {
                 rebuildTheLeader(cluster, round);
             }
             List<String> submitted = flow.end();
-            until("each is applied or has failed", () -> submitted.stream()
-                    .allMatch(command -> member.state.has(command) || flow.failures.containsKey(command)));
+            until(
+                    "each is applied or has failed",
+                    () -> submitted.stream()
+                            .allMatch(command -> member.state.has(command) || flow.failures.containsKey(command)));
             member.commit("last");
 
             List<String> applied = member.state.texts();

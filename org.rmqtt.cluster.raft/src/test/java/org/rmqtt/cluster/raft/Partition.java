@@ -18,8 +18,8 @@ final class Partition implements AutoCloseable {
     Partition() {
         // Ratis logs a stack trace for each failed request
         ratis.setLevel(Level.OFF);
-        REQUESTS.forEach(
-                request -> CodeInjectionForTesting.put("RaftServerImpl." + request, (receiver, sender, arguments) -> {
+        REQUESTS.forEach(request ->
+                CodeInjectionForTesting.put("RaftServerImpl." + request, (receiver, sender, arguments) -> {
                     if (isIsolated(receiver) || isIsolated(sender)) {
                         throw new IllegalStateException("simulated partition");
                     }

@@ -149,11 +149,13 @@ class RepairTest {
             cluster.awaitLogs().stop(3);
 
             Member upgraded = cluster.start(3, atLevel2(3, 3));
-            until("it says why", () -> upgraded.node
-                    .status()
-                    .reason()
-                    .contains("runs an older release at state level 2, and a rolling update needs level 3. "
-                            + "Stop all nodes, upgrade them, and start them again"));
+            until(
+                    "it says why",
+                    () -> upgraded.node
+                            .status()
+                            .reason()
+                            .contains("runs an older release at state level 2, and a rolling update needs level 3. "
+                                    + "Stop all nodes, upgrade them, and start them again"));
             assertThat(upgraded.node.status().state()).isEqualTo("down");
             assertThat(upgraded.log).isNull();
 

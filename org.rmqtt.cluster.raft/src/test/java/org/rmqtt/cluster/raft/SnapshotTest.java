@@ -109,10 +109,12 @@ class SnapshotTest {
             }
             Files.write(segment, bytes);
             Member member = cluster.start(1);
-            until("it is named", () -> member.node
-                    .status()
-                    .reason()
-                    .contains(segment.getFileName().toString()));
+            until(
+                    "it is named",
+                    () -> member.node
+                            .status()
+                            .reason()
+                            .contains(segment.getFileName().toString()));
             assertThat(member.node.status().state()).isEqualTo("down");
         }
     }

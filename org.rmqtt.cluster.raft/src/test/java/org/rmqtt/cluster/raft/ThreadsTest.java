@@ -44,8 +44,10 @@ class ThreadsTest {
             slow.state.beforeApply = () -> HashList.await(applying);
             cluster.leader().commit("a");
             slow.log.submit("b".getBytes(), failure -> {});
-            until("the others have what it has submitted", () -> others.stream()
-                    .allMatch(member -> member.state.texts().contains("b")));
+            until(
+                    "the others have what it has submitted",
+                    () -> others.stream()
+                            .allMatch(member -> member.state.texts().contains("b")));
             assertThat(slow.state.texts()).isEmpty();
             assertThat(slow.node.status().reason()).isEmpty();
             byte[] hello = others.get(0)

@@ -30,9 +30,11 @@ final class Flushes {
         current = next.exceptionally(failure -> null);
         next = null;
         Map<Long, List<Long>> missed = new HashMap<>();
-        return OwnNode.all(mesh.peers().filter(PeerNode::isQuick).map(peer -> peer.ask(
-                                PeerNode.request(RequestProto.Kind.FLUSH))
-                        .thenAccept(answer -> missed.put(peer.id, answer == null ? null : answer.getUnflushedList()))))
+        return OwnNode.all(mesh.peers()
+                        .filter(PeerNode::isQuick)
+                        .map(peer -> peer.ask(PeerNode.request(RequestProto.Kind.FLUSH))
+                                .thenAccept(answer ->
+                                        missed.put(peer.id, answer == null ? null : answer.getUnflushedList()))))
                 .thenCombineAsync(
                         mesh.flush(),
                         (done, own) -> {

@@ -83,12 +83,14 @@ final class Mesh implements PeerListener, BroadcastGroups {
         host.services().cluster().setLeftBehind(Set.of());
         host.nodeDelivery().setBroadcastGroups(this);
         network.listen(this);
-        network.answerLater(Broadcast.PLUGIN, question -> CompletableFuture.completedFuture(question)
-                .thenComposeAsync(this::answer, host.thread())
-                .thenApply(response -> response.toBuilder()
-                        .setConnectionNumber(host.connectionNumbers().now())
-                        .build()
-                        .toByteArray()));
+        network.answerLater(
+                Broadcast.PLUGIN,
+                question -> CompletableFuture.completedFuture(question)
+                        .thenComposeAsync(this::answer, host.thread())
+                        .thenApply(response -> response.toBuilder()
+                                .setConnectionNumber(host.connectionNumbers().now())
+                                .build()
+                                .toByteArray()));
         host.cluster().shareClock(network);
         clockTicks = host.thread()
                 .scheduleWithFixedDelay(
@@ -210,8 +212,12 @@ final class Mesh implements PeerListener, BroadcastGroups {
 
     /** Done when the nodes that answer know all that this one has now. */
     CompletableFuture<?> told() {
-        return OwnNode.all(peers().filter(PeerNode::isQuick).map(peer -> host.env()
-                .withTimeout(peer.announcer.told(), null, PeerNode.PATIENCE_MILLIS - peer.announcer.waitedMillis())));
+        return OwnNode.all(peers().filter(PeerNode::isQuick)
+                .map(peer -> host.env()
+                        .withTimeout(
+                                peer.announcer.told(),
+                                null,
+                                PeerNode.PATIENCE_MILLIS - peer.announcer.waitedMillis())));
     }
 
     /** Completes when the nodes that answer have all that was announced and routed here until now, with the others. */

@@ -229,7 +229,8 @@ final class SessionGiver {
     CompletableFuture<CommandReply> discard(Session session, Predicate<SessionContent.Entry> isOnlyHere) {
         LoopDelivery delivery = host.nodeDelivery().on(session.loop());
         return host.<SessionContent>behindMessages(
-                        session.loop(), done -> session.transfer().copy(copy -> {
+                        session.loop(),
+                        done -> session.transfer().copy(copy -> {
                             SessionContent left = session.transfer().leave();
                             for (SessionContent.Entry entry :
                                     left.only(isOnlyHere).entries()) {

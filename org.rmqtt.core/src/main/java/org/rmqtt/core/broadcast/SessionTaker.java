@@ -98,30 +98,32 @@ final class SessionTaker implements SessionFetcher {
 
     private void attempt(
             String clientId, boolean cleanStart, long deadline, Backoff backoff, CompletableFuture<Runnable> result) {
-        mesh.turns.take(clientId).thenAccept(turn -> (cleanStart ? endElsewhere(clientId) : resume(clientId, deadline))
-                .whenCompleteAsync(
-                        (isDone, failure) -> {
-                            if (failure == null && isDone) {
-                                result.complete(turn);
-                                return;
-                            }
-                            turn.run();
-                            if (failure != null || host.env().nanoTime() - deadline > 0) {
-                                host.counters().add(Counter.HANDOVER_TIMEOUT);
-                                result.completeExceptionally(
-                                        failure != null
-                                                ? failure
-                                                : new IllegalStateException(
-                                                        "session transfer from another node timed out"));
-                            } else {
-                                host.thread()
-                                        .schedule(
-                                                () -> attempt(clientId, cleanStart, deadline, backoff, result),
-                                                backoff.nextNanos(),
-                                                TimeUnit.NANOSECONDS);
-                            }
-                        },
-                        host.thread()));
+        mesh.turns
+                .take(clientId)
+                .thenAccept(turn -> (cleanStart ? endElsewhere(clientId) : resume(clientId, deadline))
+                        .whenCompleteAsync(
+                                (isDone, failure) -> {
+                                    if (failure == null && isDone) {
+                                        result.complete(turn);
+                                        return;
+                                    }
+                                    turn.run();
+                                    if (failure != null || host.env().nanoTime() - deadline > 0) {
+                                        host.counters().add(Counter.HANDOVER_TIMEOUT);
+                                        result.completeExceptionally(
+                                                failure != null
+                                                        ? failure
+                                                        : new IllegalStateException(
+                                                                "session transfer from another node timed out"));
+                                    } else {
+                                        host.thread()
+                                                .schedule(
+                                                        () -> attempt(clientId, cleanStart, deadline, backoff, result),
+                                                        backoff.nextNanos(),
+                                                        TimeUnit.NANOSECONDS);
+                                    }
+                                },
+                                host.thread()));
     }
 
     private CompletableFuture<Boolean> inLine(Supplier<CompletableFuture<Boolean>> step) {
@@ -318,7 +320,8 @@ final class SessionTaker implements SessionFetcher {
             SessionContent content = content();
             Predicate<SessionContent.Entry> isNewer = lacking(content);
             return host.<Boolean>behindMessages(
-                            session.loop(), done -> session.transfer().copy(here -> {
+                            session.loop(),
+                            done -> session.transfer().copy(here -> {
                                 if (here == null || session.isEnded()) {
                                     done.complete(false);
                                     return;

@@ -33,27 +33,31 @@ record NodeWorkQueues(Broker broker) implements WorkQueues {
 
     /** The client ids of the stored queues. A queue has several while nodes join or leave. */
     private CompletionStage<List<String>> sessions() {
-        return broker.feeds().begun().thenApply(begun -> broker.routing().clients().stream()
-                .filter(id -> InnerIds.workQueue(id).isPresent())
-                .sorted()
-                .toList());
+        return broker.feeds()
+                .begun()
+                .thenApply(begun -> broker.routing().clients().stream()
+                        .filter(id -> InnerIds.workQueue(id).isPresent())
+                        .sorted()
+                        .toList());
     }
 
     @Override
     public CompletionStage<Set<String>> stored() {
-        return sessions().thenApply(ids -> ids.stream()
-                .flatMap(id -> InnerIds.workQueue(id).stream())
-                .collect(Collectors.toCollection(TreeSet::new)));
+        return sessions()
+                .thenApply(ids -> ids.stream()
+                        .flatMap(id -> InnerIds.workQueue(id).stream())
+                        .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     @Override
     public CompletionStage<Boolean> delete(String name) {
-        return sessions().thenCompose(ids -> ids.stream()
-                .filter(id -> InnerIds.workQueue(id).equals(Optional.of(name)))
-                .map(broker.runtime()::kick)
-                .reduce(
-                        CompletableFuture.completedFuture(false),
-                        (one, other) -> one.thenCombine(other, Boolean::logicalOr)));
+        return sessions()
+                .thenCompose(ids -> ids.stream()
+                        .filter(id -> InnerIds.workQueue(id).equals(Optional.of(name)))
+                        .map(broker.runtime()::kick)
+                        .reduce(
+                                CompletableFuture.completedFuture(false),
+                                (one, other) -> one.thenCombine(other, Boolean::logicalOr)));
     }
 
     @Override

@@ -75,8 +75,9 @@ final class Isolation {
         if (!state.isInCluster() || log == null) {
             return false;
         }
-        publishers.beginUnlessHeld(limit()).ifPresent(hold -> log.barrier()
-                .whenComplete((reached, failure) -> publishers.end(hold.number())));
+        publishers
+                .beginUnlessHeld(limit())
+                .ifPresent(hold -> log.barrier().whenComplete((reached, failure) -> publishers.end(hold.number())));
         return true;
     }
 }

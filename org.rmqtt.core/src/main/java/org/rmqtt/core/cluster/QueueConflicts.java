@@ -66,8 +66,9 @@ final class QueueConflicts {
                 .filter(session -> hasOtherContent(session.clientId()))
                 .toList();
         Set<String> conflicts = new ConcurrentSkipListSet<>();
-        CompletableFuture<Void> inspected =
-                Futures.forAll(candidates, (session, done) -> session.loop().execute(() -> {
+        CompletableFuture<Void> inspected = Futures.forAll(
+                candidates,
+                (session, done) -> session.loop().execute(() -> {
                     // the cluster's queue replaces an offline one; a connected one can get a message at any moment
                     if (session.isOnline() || session.outbound().feed().view().messages() > 0) {
                         conflicts.add(session.clientId());

@@ -110,14 +110,17 @@ final class Witnesses {
         CompletableFuture<?> timeout = CompletableFuture.allOf(
                 clock.withTimeout(new CompletableFuture<>(), true, ANSWER_MILLIS),
                 clock.withTimeout(answered, false, FIRST_ANSWER_MILLIS));
-        return Futures.forAll(List.copyOf(current.peers()), (node, done) -> ask(current, node, timeout)
-                .thenAccept(witness -> {
-                    storage.compare(node, new StorageIdentity.Version(witness.getStore(), witness.getStoreVersion()));
-                    if (witness.getWallMillis() != 0) {
-                        answered.complete(true);
-                    }
-                })
-                .whenComplete((learnt, failure) -> done.run()));
+        return Futures.forAll(
+                List.copyOf(current.peers()),
+                (node, done) -> ask(current, node, timeout)
+                        .thenAccept(witness -> {
+                            storage.compare(
+                                    node, new StorageIdentity.Version(witness.getStore(), witness.getStoreVersion()));
+                            if (witness.getWallMillis() != 0) {
+                                answered.complete(true);
+                            }
+                        })
+                        .whenComplete((learnt, failure) -> done.run()));
     }
 
     /** Measures a node's clock. The round trip bounds the error, and may exceed the timeout in an overloaded process. */

@@ -244,9 +244,10 @@ public final class Feeds {
     }
 
     Seat seat(String clientId, Function<SessionLoop, FeedConnection> connector) {
-        return new Seat(clientId, self, id -> connector
-                .apply(someLoop(made.incrementAndGet()))
-                .open(gate, id));
+        return new Seat(
+                clientId,
+                self,
+                id -> connector.apply(someLoop(made.incrementAndGet())).open(gate, id));
     }
 
     void closed(String name, NodeFeed feed) {

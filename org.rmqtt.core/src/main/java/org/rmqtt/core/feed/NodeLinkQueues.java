@@ -98,9 +98,11 @@ public final class NodeLinkQueues implements LinkQueues {
     public CompletionStage<Void> whenApplied() {
         CompletionStage<Boolean> none = CompletableFuture.completedFuture(true);
         return Poll.until(
-                context.loop(), () -> localSessions(BrokerState::linkSessions).thenCompose(all -> all.stream()
-                        .map(session -> onLoop(session, () -> applyGrant(session)))
-                        .reduce(none, (one, other) -> one.thenCombine(other, Boolean::logicalAnd))));
+                context.loop(),
+                () -> localSessions(BrokerState::linkSessions)
+                        .thenCompose(all -> all.stream()
+                                .map(session -> onLoop(session, () -> applyGrant(session)))
+                                .reduce(none, (one, other) -> one.thenCombine(other, Boolean::logicalAnd))));
     }
 
     /** Returns whether the session follows its grant. */
@@ -216,11 +218,14 @@ public final class NodeLinkQueues implements LinkQueues {
     @Override
     public CompletionStage<Feed.Queue> disabledQueue(String name, boolean isGrant) {
         CompletionStage<Feed.Queue> none = CompletableFuture.completedFuture(Feed.Queue.NONE);
-        return localSessions(state -> clientIds(state, name, isGrant)).thenCompose(all -> all.stream()
-                .map(session -> onLoop(
-                        session,
-                        () -> isResident(session) ? session.outbound().feed().view() : Feed.Queue.NONE))
-                .reduce(none, (one, other) -> one.thenCombine(other, (a, b) -> NodeFeed.sum(List.of(a, b)))));
+        return localSessions(state -> clientIds(state, name, isGrant))
+                .thenCompose(all -> all.stream()
+                        .map(session -> onLoop(
+                                session,
+                                () -> isResident(session)
+                                        ? session.outbound().feed().view()
+                                        : Feed.Queue.NONE))
+                        .reduce(none, (one, other) -> one.thenCombine(other, (a, b) -> NodeFeed.sum(List.of(a, b)))));
     }
 
     /** The sessions of a link, without those in another tenant than its grant's. */
@@ -239,9 +244,10 @@ public final class NodeLinkQueues implements LinkQueues {
 
     private CompletionStage<Long> purge(Function<BrokerState, List<String>> clientIds) {
         CompletionStage<Long> none = CompletableFuture.completedFuture(0L);
-        return localSessions(clientIds).thenCompose(all -> all.stream()
-                .map(session -> onLoop(session, () -> purge(session)))
-                .reduce(none, (one, other) -> one.thenCombine(other, Long::sum)));
+        return localSessions(clientIds)
+                .thenCompose(all -> all.stream()
+                        .map(session -> onLoop(session, () -> purge(session)))
+                        .reduce(none, (one, other) -> one.thenCombine(other, Long::sum)));
     }
 
     private static long purge(Session session) {

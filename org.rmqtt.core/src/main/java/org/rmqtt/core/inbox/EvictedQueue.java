@@ -186,9 +186,10 @@ public final class EvictedQueue {
                 wanted.add(record);
             }
         }
-        RecordReader.read(journal, wanted, found -> inbox.journal()
-                .loop()
-                .execute(() -> taker.accept(load(removed, wanted, found))));
+        RecordReader.read(
+                journal,
+                wanted,
+                found -> inbox.journal().loop().execute(() -> taker.accept(load(removed, wanted, found))));
     }
 
     private List<InboxEntry> load(NumberQueue removed, List<RecordRef> wanted, List<StoredRecord> found) {
@@ -268,11 +269,14 @@ public final class EvictedQueue {
                 || (RecordReader.needsJournal(wanted) && (journal == null || !records.isCurrent()))) {
             return false;
         }
-        RecordReader.read(journal, wanted, found -> inbox.journal().loop().execute(() -> {
-            Map<Long, InboxEntry> entries = new HashMap<>();
-            found.forEach(record -> entries.put(record.number(), parse(record, 0)));
-            taker.accept(entries);
-        }));
+        RecordReader.read(
+                journal,
+                wanted,
+                found -> inbox.journal().loop().execute(() -> {
+                    Map<Long, InboxEntry> entries = new HashMap<>();
+                    found.forEach(record -> entries.put(record.number(), parse(record, 0)));
+                    taker.accept(entries);
+                }));
         return true;
     }
 

@@ -94,10 +94,12 @@ public final class OpenWills {
         if (!isKnown(will)) {
             count(Weight.of(will.will()));
         }
-        owed.merge(will.clientId(), new long[] {will.id()}, (old, id) -> LongStream.concat(
-                        Arrays.stream(old), Arrays.stream(id))
-                .distinct()
-                .toArray());
+        owed.merge(
+                will.clientId(),
+                new long[] {will.id()},
+                (old, id) -> LongStream.concat(Arrays.stream(old), Arrays.stream(id))
+                        .distinct()
+                        .toArray());
     }
 
     /** A will is published, or no longer owed. */

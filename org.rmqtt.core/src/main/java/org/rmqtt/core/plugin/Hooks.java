@@ -336,8 +336,10 @@ public final class Hooks {
 
     void putEnhanced(String method, String bundle, EnhancedAuthenticator service) {
         Method added = new Method(service, monitor.guard(bundle, EnhancedAuthenticator.class, service));
-        methods.merge(method, List.of(added), (known, more) -> Stream.concat(known.stream(), more.stream())
-                .toList());
+        methods.merge(
+                method,
+                List.of(added),
+                (known, more) -> Stream.concat(known.stream(), more.stream()).toList());
     }
 
     void removeEnhanced(String method, EnhancedAuthenticator service) {

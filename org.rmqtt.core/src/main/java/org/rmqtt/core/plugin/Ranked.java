@@ -115,8 +115,9 @@ public final class Ranked<T> {
         if (entries.removeIf(which)) {
             changed();
         }
-        gone.stream().filter(entry -> entry.over() != null).forEach(entry -> entry.over()
-                .complete(null));
+        gone.stream()
+                .filter(entry -> entry.over() != null)
+                .forEach(entry -> entry.over().complete(null));
         return !gone.isEmpty();
     }
 

@@ -76,7 +76,11 @@ public final class RetainedReplica {
      * @param deletion null unless it is a removal that links compare
      */
     public record Copy(
-            String topic, @Nullable Message message, long versionTime, long versionNode, @Nullable Deletion deletion) {
+            String topic,
+            @Nullable Message message,
+            long versionTime,
+            long versionNode,
+            @Nullable Deletion deletion) {
         /** A message, or a removal that concerns no link. */
         public Copy(String topic, @Nullable Message message, long versionTime, long versionNode) {
             this(topic, message, versionTime, versionNode, null);

@@ -89,8 +89,9 @@ public final class DrainReserves {
         Set<DrainReserve> sources = new HashSet<>();
         if (!full.isEmpty()) {
             full.consumedBy(session.clientId()).forEach(sources::add);
-            session.outbound().queuesInFlight().forEach(queue -> full.reserveOf(queue)
-                    .forEach(sources::add));
+            session.outbound()
+                    .queuesInFlight()
+                    .forEach(queue -> full.reserveOf(queue).forEach(sources::add));
         }
         return sources;
     }

@@ -18,7 +18,11 @@ import org.rmqtt.api.event.DropReason;
  * @param lastTopic null if no message was in memory
  * @param lastKey what would have prevented the last drop; null if that is the key of the cause
  */
-record DropTally(long count, @Nullable String lastTopic, long lastMillis, @Nullable String lastKey) {
+record DropTally(
+        long count,
+        @Nullable String lastTopic,
+        long lastMillis,
+        @Nullable String lastKey) {
     private static final int TOPIC_CHARS = 256;
 
     DropTally {

@@ -222,23 +222,27 @@ public final class GrantedQueue {
                 ? new Command.Subscribe(node, session.clientId(), target.epoch(), number, added.subList(0, adds), false)
                 : new Command.Unsubscribe(
                         node, session.clientId(), target.epoch(), number, removed.subList(0, removes));
-        services().log().submit(command, reply -> session.loop().execute(() -> {
-            if (reply instanceof CommandReply.Subscribed subscribed) {
-                session.setSubscriptions(subscribed.total());
-                unconfirmedCommands++;
-                services()
-                        .cluster()
-                        .everywhere()
-                        .whenApplied(subscribed.index(), session.loop(), () -> unconfirmedCommands--);
-            } else if (reply instanceof CommandReply.Unsubscribed unsubscribed) {
-                session.setSubscriptions(unsubscribed.total());
-            } else {
-                adjusted = null;
-                isAdjusting = false;
-                return;
-            }
-            submit(target, added.subList(adds, added.size()), removed.subList(removes, removed.size()));
-        }));
+        services()
+                .log()
+                .submit(
+                        command,
+                        reply -> session.loop().execute(() -> {
+                            if (reply instanceof CommandReply.Subscribed subscribed) {
+                                session.setSubscriptions(subscribed.total());
+                                unconfirmedCommands++;
+                                services()
+                                        .cluster()
+                                        .everywhere()
+                                        .whenApplied(subscribed.index(), session.loop(), () -> unconfirmedCommands--);
+                            } else if (reply instanceof CommandReply.Unsubscribed unsubscribed) {
+                                session.setSubscriptions(unsubscribed.total());
+                            } else {
+                                adjusted = null;
+                                isAdjusting = false;
+                                return;
+                            }
+                            submit(target, added.subList(adds, added.size()), removed.subList(removes, removed.size()));
+                        }));
     }
 
     private SessionServices services() {

@@ -68,15 +68,16 @@ final class SharedOverflow {
         if (publisher != null) {
             publisher.add();
         }
-        session.loop().execute(() -> delivery().shared().redirect(entry.message(), group, target, isAccepted -> {
-            if (!isAccepted) {
-                session.context().clientEvents().dropped(session, entry.message(), DropReason.QUEUE_FULL);
-            }
-            SharedCopies.settled(session, entry.share());
-            if (publisher != null) {
-                publisher.done(delivery().persistence().journal());
-            }
-        }));
+        session.loop()
+                .execute(() -> delivery().shared().redirect(entry.message(), group, target, isAccepted -> {
+                    if (!isAccepted) {
+                        session.context().clientEvents().dropped(session, entry.message(), DropReason.QUEUE_FULL);
+                    }
+                    SharedCopies.settled(session, entry.share());
+                    if (publisher != null) {
+                        publisher.done(delivery().persistence().journal());
+                    }
+                }));
         return true;
     }
 

@@ -39,11 +39,13 @@ public final class Shelves {
             if (found.isEmpty()) {
                 return isAll.get();
             }
-            done = Futures.forAll(takeBatch(found), (session, next) -> session.loop()
-                    .execute(() -> session.outbound().queue().bringBack(fits -> {
-                        isAll.compareAndSet(true, fits);
-                        next.run();
-                    })));
+            done = Futures.forAll(
+                    takeBatch(found),
+                    (session, next) -> session.loop()
+                            .execute(() -> session.outbound().queue().bringBack(fits -> {
+                                isAll.compareAndSet(true, fits);
+                                next.run();
+                            })));
         }
         LOG.warn("Timed out after {} ms waiting for messages to be read from the journal", TIMEOUT_MILLIS);
         return isAll.get();

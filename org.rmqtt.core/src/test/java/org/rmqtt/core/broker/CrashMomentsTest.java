@@ -48,10 +48,12 @@ class CrashMomentsTest {
                 TestClient away = connect(new TestClient(id), loop);
                 away.subscribe("t", QoS.EXACTLY_ONCE).join();
                 away.lose(true);
-                until("it has left", () -> broker.cluster()
-                        .read(state -> !state.client(id).isOnline())
-                        .toCompletableFuture()
-                        .join());
+                until(
+                        "it has left",
+                        () -> broker.cluster()
+                                .read(state -> !state.client(id).isOnline())
+                                .toCompletableFuture()
+                                .join());
             }
         }
 

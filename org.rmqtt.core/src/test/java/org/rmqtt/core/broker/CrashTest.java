@@ -182,8 +182,9 @@ class CrashTest {
             TestClient client = clients.get(name);
             await(name + " has every acknowledged message with seed " + seed)
                     .untilAsserted(() -> assertThat(client.taken()).containsAll(acknowledged));
-            until("all clients are quiet with seed " + seed, () -> clients.values().stream()
-                    .allMatch(TestClient::isQuiet));
+            until(
+                    "all clients are quiet with seed " + seed,
+                    () -> clients.values().stream().allMatch(TestClient::isQuiet));
             List<String> taken = client.taken();
             assertThat(taken.stream().filter(text -> text.contains(" two ")))
                     .as("twice at %s with seed %s", name, seed)

@@ -90,9 +90,11 @@ class StateLimitTest {
 
         assertThat(budget().used()).isBetween(budget().limit() * 9 / 10, budget().limit() * 21 / 20);
         until("the alarm is raised", () -> node.broker.stateMeter().alarm().isPresent());
-        until("an alarm names the owner", () -> node.broker.space().conditions().stream()
-                .anyMatch(
-                        alarm -> alarm.subject().equals("state") && alarm.text().contains("Largest owners: address")));
+        until(
+                "an alarm names the owner",
+                () -> node.broker.space().conditions().stream()
+                        .anyMatch(alarm ->
+                                alarm.subject().equals("state") && alarm.text().contains("Largest owners: address")));
         node.resume(accepted.get(0));
 
         accepted.forEach(this::delete);

@@ -77,9 +77,10 @@ final class AddressSockets extends ChannelInboundHandlerAdapter {
             sockets.put(address, socket);
             socket.config().setOption(ChannelOption.SO_REUSEADDR, true);
             int port = ((InetSocketAddress) wildcard.localAddress()).getPort();
-            wildcard.eventLoop().register(socket).addListener(registered -> socket.bind(
-                            new InetSocketAddress(address, port))
-                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
+            wildcard.eventLoop()
+                    .register(socket)
+                    .addListener(registered -> socket.bind(new InetSocketAddress(address, port))
+                            .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
         }
         return sockets.get(address);
     }

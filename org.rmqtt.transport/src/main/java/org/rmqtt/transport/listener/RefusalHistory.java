@@ -36,7 +36,11 @@ final class RefusalHistory {
     private long total;
     private long evicted;
 
-    private record Key(InetAddress address, @Nullable String clientId, @Nullable String username, String reason) {}
+    private record Key(
+            InetAddress address,
+            @Nullable String clientId,
+            @Nullable String username,
+            String reason) {}
 
     private record User(@Nullable String name) {}
 

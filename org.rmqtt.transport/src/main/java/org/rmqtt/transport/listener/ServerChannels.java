@@ -48,25 +48,23 @@ final class ServerChannels {
                 default -> new NioServerDomainSocketChannel();
             };
         }
-        ServerChannel channel =
-                switch (mechanism) {
-                    case "epoll" -> Epoll.create(protocol(ip.family()));
-                    case "io_uring" -> IoUring.create();
-                    case "nio" -> new NioServerSocketChannel(SelectorProvider.provider(), protocol(ip.family()));
-                    default -> throw new IllegalStateException("unsupported I/O mechanism " + mechanism);
-                };
+        ServerChannel channel = switch (mechanism) {
+            case "epoll" -> Epoll.create(protocol(ip.family()));
+            case "io_uring" -> IoUring.create();
+            case "nio" -> new NioServerSocketChannel(SelectorProvider.provider(), protocol(ip.family()));
+            default -> throw new IllegalStateException("unsupported I/O mechanism " + mechanism);
+        };
         restrict(channel, ip.family());
         return channel;
     }
 
     /** The same for UDP. */
     static Channel datagrams(String mechanism, AddressFamily family) {
-        Channel channel =
-                switch (mechanism) {
-                    case "epoll" -> Epoll.datagrams(protocol(family));
-                    case "io_uring" -> IoUring.datagrams(protocol(family));
-                    default -> new NioDatagramChannel(protocol(family));
-                };
+        Channel channel = switch (mechanism) {
+            case "epoll" -> Epoll.datagrams(protocol(family));
+            case "io_uring" -> IoUring.datagrams(protocol(family));
+            default -> new NioDatagramChannel(protocol(family));
+        };
         restrict(channel, family);
         return channel;
     }

@@ -121,12 +121,11 @@ class GoneClientsTest {
     private static void beforeMqtt(Listening server) throws IOException {
         byte[] upgrade = raw("GET /mqtt HTTP/1.1\r\nHost: localhost\r\n");
         byte[] clientHello = {0x16, 3, 1, 0, 100, 1, 0, 0, 96, 3, 3};
-        byte[] first =
-                switch (server.listener.kind()) {
-                    case "tls", "wss" -> clientHello;
-                    case "ws" -> upgrade;
-                    default -> Arrays.copyOf(CONNECT, 7);
-                };
+        byte[] first = switch (server.listener.kind()) {
+            case "tls", "wss" -> clientHello;
+            case "ws" -> upgrade;
+            default -> Arrays.copyOf(CONNECT, 7);
+        };
         for (byte[] sent : List.of(new byte[0], first)) {
             leave(sent, new TestClient(server.listener.boundAddress()));
         }

@@ -49,10 +49,7 @@ class OpenSslVerdictsTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     # root                   | issuing CA                | device                              | its extension           | admitted
                     permit dns plant.example | none                      | CN=pump-17                          | none                    | true
                     permit dns plant.example | none                      | CN=Pump v1.2                        | none                    | true

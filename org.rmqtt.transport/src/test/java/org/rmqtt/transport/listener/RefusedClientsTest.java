@@ -82,8 +82,9 @@ class RefusedClientsTest {
     /** Waits for the listener's connections, and for a stage that reports its reason after it has closed one. */
     private static List<String> reasons(Listening server) {
         server.listener.close();
-        server.loops.all().forEach(loop -> CompletableFuture.runAsync(() -> {}, loop)
-                .join());
+        server.loops
+                .all()
+                .forEach(loop -> CompletableFuture.runAsync(() -> {}, loop).join());
         List<RefusedClient> clients = server.listener.refusedClients();
         assertThat(server.listener.refusedTotal())
                 .as("each connection counts once")

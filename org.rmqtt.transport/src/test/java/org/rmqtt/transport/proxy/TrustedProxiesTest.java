@@ -15,11 +15,7 @@ class TrustedProxiesTest {
             new TrustedProxies(List.of(Network.parse("127.0.0.1"), Network.parse("10.0.0.0/8")));
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     127.0.0.2 |                                | | 127.0.0.2
                     127.0.0.2 | 127.0.0.1                      | | 0.0.0.0
                     127.0.0.2 | | for=192.0.2.7                  | 0.0.0.0

@@ -115,10 +115,7 @@ class CaConstraintsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     root expired        | of-expired           | depends on the CA CN=expired, which expired at 2029-12-31T23:59:59Z
                     root expired        | of-expired expired   | CN=expired, which expired
                     root                | of-expired expired   | CN=expired, which expired
@@ -140,10 +137,7 @@ class CaConstraintsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     root issuing expired        | of-issuing
                     issuing root                | of-issuing issuing root
                     issuing                     | of-issuing

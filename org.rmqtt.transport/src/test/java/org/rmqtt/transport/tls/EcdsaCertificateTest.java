@@ -75,10 +75,7 @@ class EcdsaCertificateTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # version of the client | its suites | groups | signatures | tls_versions | ciphers | gets ECDSA
             1.3 | 1301           | 001D      | 0804 0403 | ''  | ''                          | true
             1.3 | 1301 C02B      | 001D 0017 | 0804 0503 | ''  | ''                          | false

@@ -49,8 +49,9 @@ class ConsoleSecurityTest {
 
     private ConsoleSecurity start() throws IOException {
         return new ConsoleSecurity(
-                stub(BundleContext.class, (method, arguments) -> file.getParent()
-                        .toString()),
+                stub(
+                        BundleContext.class,
+                        (method, arguments) -> file.getParent().toString()),
                 Map.of());
     }
 

@@ -10,10 +10,7 @@ class SecretRedactorTest {
     private final SecretRedactor redactor = new SecretRedactor();
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             password = a "b\\/<é&  | password = ***
             password&nbsp;=&nbsp;a&nbsp;&quot;b\\/&lt;&#xe9;&amp;<br/> | password&nbsp;=&nbsp;***<br/>
             ["password = a \\"b\\\\\\/<\\u00e9&"] | ["password = ***"]

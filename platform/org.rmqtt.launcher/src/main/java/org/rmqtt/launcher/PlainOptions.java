@@ -17,12 +17,11 @@ final class PlainOptions {
         Map<String, String> values = new LinkedHashMap<>();
         for (int i = 0; i < args.length; i += 2) {
             String name = args[i].equals("-f") ? "--config" : args[i];
-            boolean known =
-                    switch (name) {
-                        case "--config", "--data-dir", "--plugins-dir" -> true;
-                        case "--id" -> i + 1 < args.length && isId(args[i + 1]);
-                        default -> false;
-                    };
+            boolean known = switch (name) {
+                case "--config", "--data-dir", "--plugins-dir" -> true;
+                case "--id" -> i + 1 < args.length && isId(args[i + 1]);
+                default -> false;
+            };
             if (!known || i + 1 == args.length || !isPlain(args[i + 1])) {
                 return null;
             }

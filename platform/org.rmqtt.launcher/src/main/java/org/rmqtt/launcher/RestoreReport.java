@@ -12,8 +12,7 @@ import org.rmqtt.support.backup.RestorePlan;
 /** Tells the operator what a restore has done, and what to do next. */
 record RestoreReport(RestoreRequest request, Archive archive, NodeLayout target, RestorePlan plan) {
     /** No restore gives access back unannounced. */
-    static final String ACCESS_NOTICE =
-            """
+    static final String ACCESS_NOTICE = """
             Access that was removed after the backup is granted again. Before clients connect, remove again any user,
             account or API token that was removed since, change again each password that was replaced since, repeat
             later bans, and install the current CRL where it is missing. Certificates that were issued since stay valid.

@@ -140,8 +140,7 @@ record RestoreRequest(CommandLineOptions node, String file, Role role, boolean i
                     """
                     the archive is intact, and is from a node of a Raft cluster. Nothing was changed. Add one of these:
                       --new-cluster  on exactly one node, after all nodes have stopped: it restores the cluster state
-                      --join         on each other node, or if the cluster is still running"""
-                            + archive.logPosition().map(line -> "\n" + line).orElse(""));
+                      --join         on each other node, or if the cluster is still running""" + archive.logPosition().map(line -> "\n" + line).orElse(""));
         }
         String id = node.overrides().get("node.id");
         if (id != null && !archive.nodeId().isEmpty() && !id.equals(archive.nodeId())) {
@@ -155,8 +154,9 @@ record RestoreRequest(CommandLineOptions node, String file, Role role, boolean i
             return;
         }
         StringBuilder text = new StringBuilder("the archive is intact, but restoring it would replace:");
-        conflicts.stream().limit(SHOWN_CONFLICTS).forEach(path -> text.append("\n  ")
-                .append(path));
+        conflicts.stream()
+                .limit(SHOWN_CONFLICTS)
+                .forEach(path -> text.append("\n  ").append(path));
         if (conflicts.size() > SHOWN_CONFLICTS) {
             text.append("\n  and ").append(conflicts.size() - SHOWN_CONFLICTS).append(" more");
         }

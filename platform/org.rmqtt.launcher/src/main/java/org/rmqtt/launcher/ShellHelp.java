@@ -4,8 +4,7 @@ import java.util.stream.Collectors;
 
 /** How the commands of the shell are used. It is here so that it needs no node. */
 final class ShellHelp {
-    static final String TEXT =
-            """
+    static final String TEXT = """
             Inspect the cluster:
               health                            active alarms; exit code 1 if there are any
               clients [PART]                    sessions whose client ID contains PART

@@ -40,8 +40,7 @@ class BackupAndRestoreTest {
     private static final String IN_PLACE = "restore @/node.zip -f @/old/rmqtt.toml --data-dir @/old/data/1";
     private static final String MANIFEST = "rmqtt-backup/manifest";
 
-    private static final String JANUARY =
-            """
+    private static final String JANUARY = """
             -----BEGIN CERTIFICATE-----
             MIIBOjCB4KADAgECAgkA7IWyyeiE9ZowCgYIKoZIzj0EAwIwETEPMA0GA1UEAxMG
             YS50ZXN0MB4XDTI2MDEwMTAwMDAwMFoXDTI2MDQwMTAwMDAwMFowETEPMA0GA1UE
@@ -52,8 +51,7 @@ class BackupAndRestoreTest {
             b1bYqSP6oWYmugjNj18b6GeNWeMVDHUnn6jQ4rye
             -----END CERTIFICATE-----
             """;
-    private static final String MARCH =
-            """
+    private static final String MARCH = """
             -----BEGIN CERTIFICATE-----
             MIIBOTCB4KADAgECAgkA9v/qeitQI9kwCgYIKoZIzj0EAwIwETEPMA0GA1UEAxMG
             YS50ZXN0MB4XDTI2MDMwMTAwMDAwMFoXDTI2MDUzMDAwMDAwMFowETEPMA0GA1UE
@@ -70,9 +68,7 @@ class BackupAndRestoreTest {
 
     @BeforeEach
     void createNode() throws IOException {
-        write(
-                "old/rmqtt.toml",
-                """
+        write("old/rmqtt.toml", """
                 # the key
                 listener.defaults.key = '@/old/tls/server.key'
                 listener.defaults.cert = "@/certbot/chain.pem"
@@ -182,9 +178,7 @@ class BackupAndRestoreTest {
                         "var/third-party/state.db",
                         "var/last-start")
                 .containsEntry("var/sessions/1.segment", "messages")
-                .containsEntry(
-                        "etc/main.toml",
-                        """
+                .containsEntry("etc/main.toml", """
                         # the key
                         listener.defaults.key = "@/new/etc/tls/server.key"
                         listener.defaults.cert = "@/new/etc/external/0-chain.pem"

@@ -14,8 +14,7 @@ import java.util.TreeSet;
 
 /** Generates the list of the libraries in a jar, with their licenses and notices. */
 public final class ThirdPartyNotices {
-    private static final String HEADER =
-            """
+    private static final String HEADER = """
             Third-party software
 
             Each line names a library by its Maven coordinates, the license under which it is used, and its texts below.

@@ -80,9 +80,11 @@ final class TextTable implements CharSequence {
     }
 
     private String text() {
-        List<List<String>> lines = Stream.concat(Stream.of(heads), rows.stream().map(row -> row.stream()
-                        .map(TextTable::printable)
-                        .toList()))
+        List<List<String>> lines = Stream.concat(
+                        Stream.of(heads),
+                        rows.stream()
+                                .map(row ->
+                                        row.stream().map(TextTable::printable).toList()))
                 .toList();
         int[] widths = new int[heads.size()];
         Arrays.setAll(

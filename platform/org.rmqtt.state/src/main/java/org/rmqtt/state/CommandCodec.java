@@ -203,55 +203,51 @@ public final class CommandCodec {
     static Entry decode(CommandProto proto) throws InvalidProtocolBufferException {
         NodeRef origin = new NodeRef(proto.getNodeId(), proto.getIncarnation());
         long time = proto.getTimeMillis();
-        Command command =
-                switch (proto.getKindCase()) {
-                    case CLAIM -> claim(proto.getClaim(), origin, time);
-                    case SUBSCRIBE -> subscribe(proto.getSubscribe(), origin);
-                    case UNSUBSCRIBE -> unsubscribe(proto.getUnsubscribe(), origin);
-                    case DISCONNECTED -> disconnected(proto.getDisconnected(), origin, time);
-                    case TERMINATED ->
-                        new Command.Terminated(
-                                origin,
-                                proto.getTerminated().getClientId(),
-                                proto.getTerminated().getEpoch(),
-                                time);
-                    case EXPIRED ->
-                        new Command.Expired(
-                                origin,
-                                proto.getExpired().getClientId(),
-                                proto.getExpired().getEpoch(),
-                                time);
-                    case DONE -> new Command.Done(origin, proto.getDone().getObligationId());
-                    case NODE_UP -> nodeUp(proto.getNodeUp(), origin.id(), time);
-                    case NODE_DOWN ->
-                        new Command.NodeDown(
-                                new NodeRef(
-                                        proto.getNodeDown().getNodeId(),
-                                        proto.getNodeDown().getIncarnation()),
-                                time);
-                    case NODE_LEFT ->
-                        new Command.NodeLeft(origin, proto.getNodeLeft().getDetach(), time);
-                    case SET_LEVEL -> new Command.SetLevel(proto.getSetLevel().getLevel());
-                    case IMPORT -> imports(proto.getImport(), origin, time);
-                    case KEEP ->
-                        new Command.Keep(
-                                origin,
-                                proto.getKeep().getCopiesList().stream()
-                                        .map(each -> new NodeRef(each.getNodeId(), each.getIncarnation()))
-                                        .toList(),
-                                inboxesOf(proto.getKeep().getInboxesList()));
-                    case PROMOTE ->
-                        new Command.Promote(
-                                origin,
-                                proto.getPromote().getTo(),
-                                inboxesOf(proto.getPromote().getInboxesList()));
-                    case GIVE_UP ->
-                        new Command.GiveUp(List.copyOf(proto.getGiveUp().getNodesList()), time);
-                    case CONFIGURE -> configure(proto.getConfigure(), time);
-                    case SET_ZONE ->
-                        new Command.SetZone(origin, proto.getSetZone().getZone());
-                    case KIND_NOT_SET -> throw new InvalidProtocolBufferException("unknown command type");
-                };
+        Command command = switch (proto.getKindCase()) {
+            case CLAIM -> claim(proto.getClaim(), origin, time);
+            case SUBSCRIBE -> subscribe(proto.getSubscribe(), origin);
+            case UNSUBSCRIBE -> unsubscribe(proto.getUnsubscribe(), origin);
+            case DISCONNECTED -> disconnected(proto.getDisconnected(), origin, time);
+            case TERMINATED ->
+                new Command.Terminated(
+                        origin,
+                        proto.getTerminated().getClientId(),
+                        proto.getTerminated().getEpoch(),
+                        time);
+            case EXPIRED ->
+                new Command.Expired(
+                        origin,
+                        proto.getExpired().getClientId(),
+                        proto.getExpired().getEpoch(),
+                        time);
+            case DONE -> new Command.Done(origin, proto.getDone().getObligationId());
+            case NODE_UP -> nodeUp(proto.getNodeUp(), origin.id(), time);
+            case NODE_DOWN ->
+                new Command.NodeDown(
+                        new NodeRef(
+                                proto.getNodeDown().getNodeId(),
+                                proto.getNodeDown().getIncarnation()),
+                        time);
+            case NODE_LEFT -> new Command.NodeLeft(origin, proto.getNodeLeft().getDetach(), time);
+            case SET_LEVEL -> new Command.SetLevel(proto.getSetLevel().getLevel());
+            case IMPORT -> imports(proto.getImport(), origin, time);
+            case KEEP ->
+                new Command.Keep(
+                        origin,
+                        proto.getKeep().getCopiesList().stream()
+                                .map(each -> new NodeRef(each.getNodeId(), each.getIncarnation()))
+                                .toList(),
+                        inboxesOf(proto.getKeep().getInboxesList()));
+            case PROMOTE ->
+                new Command.Promote(
+                        origin,
+                        proto.getPromote().getTo(),
+                        inboxesOf(proto.getPromote().getInboxesList()));
+            case GIVE_UP -> new Command.GiveUp(List.copyOf(proto.getGiveUp().getNodesList()), time);
+            case CONFIGURE -> configure(proto.getConfigure(), time);
+            case SET_ZONE -> new Command.SetZone(origin, proto.getSetZone().getZone());
+            case KIND_NOT_SET -> throw new InvalidProtocolBufferException("unknown command type");
+        };
         return new Entry(command, proto.getInstance(), proto.getSubmit());
     }
 

@@ -189,10 +189,7 @@ class ConfigIT {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     org.rmqtt.cluster.raft | worker_threads | many | worker_threads = many
                     org.rmqtt.retainer | max_retained_messages | <b>ü | max_retained_messages = &lt;b&gt;ü
                     org.rmqtt.mqtt | max_sessions | -1 | max_sessions = -1

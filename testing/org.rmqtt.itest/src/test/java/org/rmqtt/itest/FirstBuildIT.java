@@ -24,14 +24,11 @@ class FirstBuildIT {
     void itBuildsAloneWhenTheJarIsMissingOrOlderThanAPull() throws Exception {
         shell("mkdir -p run/target .git/logs; touch -d 2020-01-01 pom.xml .git/logs/HEAD");
         Files.copy(BrokerProcess.root().resolve("run/rmqttd"), home.resolve("run/rmqttd"));
-        Files.writeString(
-                home.resolve("mvnw"),
-                """
+        Files.writeString(home.resolve("mvnw"), """
                 #!/bin/sh
                 if flock -n mvnw true; then echo unlocked; else echo locked; fi >> builds
                 cp '%s' run/target/rmqtt.jar
-                """
-                        .formatted(BrokerProcess.jar()));
+                """.formatted(BrokerProcess.jar()));
 
         shell("chmod +x mvnw; sh run/rmqttd --version; sh run/rmqttd --version");
         assertThat(Files.readAllLines(home.resolve("builds"))).containsExactly("locked");

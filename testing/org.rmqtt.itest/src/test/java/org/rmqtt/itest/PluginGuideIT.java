@@ -85,10 +85,11 @@ class PluginGuideIT {
 
             try (JarFile bundle =
                     new JarFile(project.resolve("target/payload-limit.jar").toFile())) {
-                assertThat(examples).isNotEmpty().allSatisfy(name -> assertThat(
-                                bundle.getEntry("com/example/payloadlimit/" + name + ".class"))
-                        .as(name)
-                        .isNotNull());
+                assertThat(examples)
+                        .isNotEmpty()
+                        .allSatisfy(name -> assertThat(bundle.getEntry("com/example/payloadlimit/" + name + ".class"))
+                                .as(name)
+                                .isNotNull());
                 assertThat(bundle.getManifest()
                                 .getMainAttributes()
                                 .getValue("Service-Component")
@@ -107,9 +108,7 @@ class PluginGuideIT {
     void aLibraryIsEmbeddedWithItsDependenciesAndAMissingOneFailsTheBuild() throws Exception {
         try (Terminal terminal = terminal("central")) {
             terminal.run("\"$RMQTTD\" new-plugin pool");
-            Files.writeString(
-                    directory.resolve("pool/src/main/java/com/example/pool/Pool.java"),
-                    """
+            Files.writeString(directory.resolve("pool/src/main/java/com/example/pool/Pool.java"), """
         package com.example.pool;
 
         @org.osgi.service.component.annotations.Component
@@ -183,22 +182,17 @@ class PluginGuideIT {
     private Terminal terminal(String mirrorOf) throws IOException {
         String central =
                 Path.of(System.getProperty("rmqtt.maven.repository")).toUri().toString();
-        Files.writeString(
-                home.resolve("settings.xml"),
-                """
+        Files.writeString(home.resolve("settings.xml"), """
                 <settings>
                   <localRepository>%s</localRepository>
                   <mirrors><mirror><id>test</id><mirrorOf>%s</mirrorOf><url>%s</url></mirror></mirrors>
                 </settings>
-                """
-                        .formatted(home.resolve("repository"), mirrorOf, central));
-        Path mvn = Files.writeString(
-                home.resolve("mvn"),
-                """
+                """.formatted(home.resolve("repository"), mirrorOf, central));
+        Path mvn = Files.writeString(home.resolve("mvn"), """
                 #!/bin/sh
                 exec '%1$s/bin/mvn' --batch-mode --no-transfer-progress -s '%2$s' -gs '%2$s' "$@"
-                """
-                        .formatted(System.getProperty("rmqtt.maven.home"), home.resolve("settings.xml")));
+                """.formatted(
+                        System.getProperty("rmqtt.maven.home"), home.resolve("settings.xml")));
         assertThat(mvn.toFile().setExecutable(true)).isTrue();
         return new Terminal(
                 directory,

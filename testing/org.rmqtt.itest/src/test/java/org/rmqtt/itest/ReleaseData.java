@@ -59,9 +59,7 @@ final class ReleaseData {
                 .key("listener.tcp.external.message_expiry_interval", "'0'")
                 .key("listener.tcp.external.delayed_publish", "true")
                 .plugin("rmqtt-http-api", "")
-                .plugin(
-                        "rmqtt-bridge-egress-mqtt",
-                        """
+                .plugin("rmqtt-bridge-egress-mqtt", """
                         [[bridges]]
                         enable = true
                         name = "plant"
@@ -70,8 +68,7 @@ final class ReleaseData {
                         [[bridges.entries]]
                         local.topic_filter = "queued/#"
                         remote.topic = "%s/%s"
-                        """
-                                .formatted(remotePort, release, mode));
+                        """.formatted(remotePort, release, mode));
         if (hasWorkQueues(release)) {
             node.plugin("rmqtt-queue", "[[queues]]\nname = 'jobs'\ntopic_filter = 'queued/#'\n");
         }

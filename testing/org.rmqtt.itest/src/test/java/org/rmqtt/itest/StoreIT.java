@@ -152,9 +152,11 @@ class StoreIT {
                 publisher.publish(topic, message, 1);
                 accepted.add(topic + "=" + message);
             } catch (ExecutionException e) {
-                assertThat(e.getCause()).isInstanceOfSatisfying(Mqtt5PubAckException.class, refusal -> assertThat(
-                                refusal.getMqttMessage().getReasonCode())
-                        .isEqualTo(Mqtt5PubAckReasonCode.QUOTA_EXCEEDED));
+                assertThat(e.getCause())
+                        .isInstanceOfSatisfying(
+                                Mqtt5PubAckException.class,
+                                refusal -> assertThat(refusal.getMqttMessage().getReasonCode())
+                                        .isEqualTo(Mqtt5PubAckReasonCode.QUOTA_EXCEEDED));
                 return accepted;
             }
         }

@@ -65,10 +65,11 @@ class TourIT {
         try (Stream<Path> files = Files.walk(home)) {
             for (Path page :
                     files.filter(file -> file.toString().endsWith(".md")).toList()) {
-                link.matcher(Files.readString(page)).results().forEach(match -> assertThat(
-                                page.resolveSibling(match.group(1)))
-                        .as("a link of %s", page)
-                        .exists());
+                link.matcher(Files.readString(page))
+                        .results()
+                        .forEach(match -> assertThat(page.resolveSibling(match.group(1)))
+                                .as("a link of %s", page)
+                                .exists());
             }
         }
     }

@@ -96,12 +96,11 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
     }
 
     private static Runnable removeAndAdd(SimCluster cluster, FaultBudget budget, SimNode node, Dice dice) {
-        Runnable restart =
-                switch (dice.below(4)) {
-                    case 0 -> () -> {};
-                    case 1 -> loseDisk(budget, node, () -> wipe(node));
-                    default -> restart(List.of(node), SimNode::terminate);
-                };
+        Runnable restart = switch (dice.below(4)) {
+            case 0 -> () -> {};
+            case 1 -> loseDisk(budget, node, () -> wipe(node));
+            default -> restart(List.of(node), SimNode::terminate);
+        };
         boolean[] isOver = new boolean[1];
         cluster.scheduler().afterMillis(dice.below(2000), () -> {
             if (!isOver[0]) {

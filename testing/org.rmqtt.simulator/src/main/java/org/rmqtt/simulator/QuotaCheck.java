@@ -56,8 +56,9 @@ final class QuotaCheck {
             flood(publisher);
         }
         connect(subscriber, owner());
-        await("not drained: an acknowledged message is missing", () -> publisher.acknowledged().stream()
-                .allMatch(message -> subscriber.hasReceived(message.text())));
+        await(
+                "not drained: an acknowledged message is missing",
+                () -> publisher.acknowledged().stream().allMatch(message -> subscriber.hasReceived(message.text())));
         await("not recovered: the drained node is still full", () -> !small.isStorageFull());
     }
 

@@ -30,8 +30,9 @@ final class TransferCheck {
         Runnable widen = cluster.network().limitBandwidth(dice.pick(List.of(64 << 10, 128 << 10, 256 << 10)));
         clients.forEach(client ->
                 client.connect(cluster.node(dice.between(2, cluster.nodes().size()))));
-        cluster.await("the sessions have moved over a narrow link", () -> clients.stream()
-                .allMatch(client -> client.deliveries().size() >= MESSAGES));
+        cluster.await(
+                "the sessions have moved over a narrow link",
+                () -> clients.stream().allMatch(client -> client.deliveries().size() >= MESSAGES));
         // what is still queued counts too
         widen.run();
         cluster.scheduler().runFor(SETTLE_MILLIS);

@@ -12,8 +12,10 @@ final class BanCheck implements SettingsCheck {
     public List<Finding> check(Table settings) {
         return Finding.ofParser(
                 "exempt",
-                () -> settings.read("exempt", all -> settings.texts("exempt").stream()
-                        .map(Network::parse)
-                        .toList()));
+                () -> settings.read(
+                        "exempt",
+                        all -> settings.texts("exempt").stream()
+                                .map(Network::parse)
+                                .toList()));
     }
 }

@@ -31,8 +31,10 @@ final class BanExchange {
         this.table = table;
         this.thread = thread;
         this.taker = taker;
-        network.answerLater(TELL, question -> CompletableFuture.runAsync(() -> take(question.bytes()), thread)
-                .thenApply(done -> new byte[0]));
+        network.answerLater(
+                TELL,
+                question -> CompletableFuture.runAsync(() -> take(question.bytes()), thread)
+                        .thenApply(done -> new byte[0]));
         network.answerLater(
                 COMPARE, question -> CompletableFuture.supplyAsync(() -> differing(question.bytes()), thread));
     }

@@ -29,8 +29,9 @@ class OutdatedNodeTest {
 
     private void exchange() {
         for (BanTable to : List.of(outdated, cluster, outdated)) {
-            (to == cluster ? outdated : cluster).differing(to.digests()).forEach(record -> to.merge(record, NOW)
-                    .ifPresent(merged -> to.put(merged, BanTable.MAX_BYTES)));
+            (to == cluster ? outdated : cluster)
+                    .differing(to.digests())
+                    .forEach(record -> to.merge(record, NOW).ifPresent(merged -> to.put(merged, BanTable.MAX_BYTES)));
         }
         assertThat(outdated.digests()).isEqualTo(cluster.digests());
     }

@@ -42,19 +42,20 @@ record Rule(Ban.Kind kind, int maxCount, Duration window, Duration banTime, Pred
     }
 
     static List<Network> exemptNetworks(Table settings) {
-        return settings.read("allow_peerhosts", all -> settings.texts("allow_peerhosts").stream()
-                .map(Network::parse)
-                .toList());
+        return settings.read(
+                "allow_peerhosts",
+                all -> settings.texts("allow_peerhosts").stream()
+                        .map(Network::parse)
+                        .toList());
     }
 
     /** What a client is counted by in a dimension; null if no ban could hold that value. */
     static @Nullable String key(Ban.Kind kind, ClientInfo client) {
-        String key =
-                switch (kind) {
-                    case CLIENTID -> client.clientId();
-                    case USERNAME -> client.username();
-                    case IPADDR -> client.host().toString();
-                };
+        String key = switch (kind) {
+            case CLIENTID -> client.clientId();
+            case USERNAME -> client.username();
+            case IPADDR -> client.host().toString();
+        };
         return key == null || key.isEmpty() || key.length() > Ban.MAX_CHARS ? null : key;
     }
 }

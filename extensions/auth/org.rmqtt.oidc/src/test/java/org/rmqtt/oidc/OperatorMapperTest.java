@@ -54,10 +54,7 @@ class OperatorMapperTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     groups              | "groups": "ops"                                  | 7: operate
                     groups              | "groups": ""                                     | is in no group of
                     groups              | "groups": ["", " ", null]                        | is in no group of
@@ -86,10 +83,7 @@ class OperatorMapperTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     groups | "groups": "ops", "email": "a@x"  | fails                                  | 0 | a@x: operate
                     groups | "groups": "guests"               | fails                                  | 0 | is in no group of
                     groups | "_claim_names": {"groups": "s"}  | fails                                  | 0 | group overage

@@ -8,8 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProviderMetadataTest {
-    private static final String USED =
-            """
+    private static final String USED = """
             "issuer": "https://sso.example", "authorization_endpoint": "https://sso.example/authorize",
             "token_endpoint": "https://sso.example/token", "jwks_uri": "https://sso.example/keys"
             """;

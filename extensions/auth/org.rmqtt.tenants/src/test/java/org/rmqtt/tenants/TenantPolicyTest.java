@@ -50,10 +50,7 @@ class TenantPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             # listener | user name | authenticated | subject | claim | tenant or refusal
             tcp.acme  |            | false |                 |            | acme
             tcp.other | a@b@acme   | true  |                 |            | acme

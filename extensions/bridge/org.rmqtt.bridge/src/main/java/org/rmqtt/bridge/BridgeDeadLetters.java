@@ -44,8 +44,11 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
                 settings.size("dead_letters.max_size"),
                 maxAge,
                 onEveryNode);
-        this.store = new DeadLetterStore<>(this, BrokerTime::millis, maxAge, reader -> site.runtime()
-                .feed(feed, batch -> reader.accept(DeadLetterStore.leasesOf(batch))));
+        this.store = new DeadLetterStore<>(
+                this,
+                BrokerTime::millis,
+                maxAge,
+                reader -> site.runtime().feed(feed, batch -> reader.accept(DeadLetterStore.leasesOf(batch))));
     }
 
     DeadLetterStore<Feed> store() {

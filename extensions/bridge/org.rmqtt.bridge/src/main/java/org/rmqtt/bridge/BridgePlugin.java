@@ -447,8 +447,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private Map<String, Long> sums(Function<BridgeControl.View, Map<String, Long>> figures) {
         String prefix = name.substring("rmqtt-".length()).replace('-', '.') + ".";
         Map<String, Long> sums = new TreeMap<>();
-        running.values().forEach(each -> figures.apply(each.view())
-                .forEach((figure, value) -> sums.merge(prefix + figure, value, Long::sum)));
+        running.values()
+                .forEach(each -> figures.apply(each.view())
+                        .forEach((figure, value) -> sums.merge(prefix + figure, value, Long::sum)));
         return sums;
     }
 }

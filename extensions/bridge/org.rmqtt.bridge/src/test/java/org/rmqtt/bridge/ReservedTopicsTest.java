@@ -9,10 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ReservedTopicsTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     ${remote.topic}              | plant/a        | plant/a              | true
                     ${remote.topic}              | plant/a        | $aws/things/a        | true
                     ${remote.topic}              | plant/a        | $SYS/brokers/1/stats | false

@@ -47,15 +47,13 @@ final class CostModel {
     /** The step of {@code map} is {@code result + [x]}, and that of {@code filter} is {@code test ? result + [x] : result}. */
     private boolean addAccumulator(CelExpr node, String name) {
         CelExpr.CelCall call = node.callOrDefault();
-        boolean isAccumulator =
-                switch (call.function()) {
-                    case "_?_:_" ->
-                        addAccumulator(call.args().get(1), name)
-                                && addAccumulator(call.args().get(2), name);
-                    case "_+_" -> addAccumulator(call.args().get(0), name);
-                    default ->
-                        name.startsWith("@") && node.identOrDefault().name().equals(name);
-                };
+        boolean isAccumulator = switch (call.function()) {
+            case "_?_:_" ->
+                addAccumulator(call.args().get(1), name)
+                        && addAccumulator(call.args().get(2), name);
+            case "_+_" -> addAccumulator(call.args().get(0), name);
+            default -> name.startsWith("@") && node.identOrDefault().name().equals(name);
+        };
         if (isAccumulator) {
             accumulators.add(node.id());
         }

@@ -22,11 +22,7 @@ class ExpressionTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         payload > 30; 30.5; true
         payload.v > 30.5; {"v": 31}; true
         [payload.v > 30, payload.v >= 30, payload.v < 30, 30 < payload.v, payload.v > 30.0]; {"v": NaN}; [false,false,false,false,false]
@@ -56,11 +52,7 @@ class ExpressionTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         payload.v; {}; key 'v' is not present
         payload.v > 30; {"v": "31"}; wrong type of value for >
         payload; 21,5; the payload is not JSON
@@ -76,11 +68,7 @@ class ExpressionTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         1 < paylod.v; undeclared reference to 'paylod' at column 5
         topic > 3; no matching overload
         topic; true or false

@@ -17,10 +17,7 @@ class ItemsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
         payload; [key, item]; [5, null]; [[0,5],[1,null]]
         payload; [key, item.v]; {"b": {"v": 1}, "a": {"v": 2}}; [["b",1],["a",2]]
         payload.v; payload.t[key] + item; {"t": [10, 20], "v": [1, 2]}; [11,22]

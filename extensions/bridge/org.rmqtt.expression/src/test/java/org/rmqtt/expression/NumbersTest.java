@@ -57,11 +57,7 @@ class NumbersTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
         string(payload * 2); 12345678; 24691356
         string(double(payload)); 5; 5
         [string(1), string('a'), string(true), double(1), double('1.5'), uint(2), uint(payload)]; 3.9; ["1","a","true",1,1.5,2,3]

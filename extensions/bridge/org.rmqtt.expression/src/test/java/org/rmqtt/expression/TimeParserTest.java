@@ -23,10 +23,7 @@ class TimeParserTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = ';',
-            textBlock =
-                    """
+    @CsvSource(delimiter = ';', textBlock = """
         "2026-12-29T14:30:00"; 2026-12-29T13:30:00Z
         "2026-07-01 14:30:00.25"; 2026-07-01T12:30:00.250Z
         "2026-12-29 14:30"; 2026-12-29T13:30:00Z

@@ -198,8 +198,10 @@ final class AcceptedLink implements BridgeControl {
 
     @Override
     public CompletionStage<Long> dropQueue() {
-        return context.runtime().linkQueues().purge(grant.text("name")).thenCompose(count -> refresh()
-                .thenApply(done -> count));
+        return context.runtime()
+                .linkQueues()
+                .purge(grant.text("name"))
+                .thenCompose(count -> refresh().thenApply(done -> count));
     }
 
     @Override

@@ -27,8 +27,9 @@ final class InterestRequests implements LinkStage {
             return Interception.PROCEED;
         }
         if (pending.getAndSet(InterestStamps.parse(new String(message.payload(), UTF_8))) == NewFilters.NONE) {
-            context.thread().execute(() -> context.filters()
-                    .demand(controlId, pending.getAndSet(NewFilters.NONE), System.nanoTime()));
+            context.thread()
+                    .execute(() ->
+                            context.filters().demand(controlId, pending.getAndSet(NewFilters.NONE), System.nanoTime()));
         }
         return LinkConnection.CONSUMED;
     }

@@ -71,8 +71,9 @@ final class LinkCopies {
         incoming = in.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> new FilterSet(each.getValue())));
         if (!isConfigured
-                || before.entrySet().stream().anyMatch(each -> !in.getOrDefault(each.getKey(), Set.of())
-                        .containsAll(each.getValue().filters()))) {
+                || before.entrySet().stream()
+                        .anyMatch(each -> !in.getOrDefault(each.getKey(), Set.of())
+                                .containsAll(each.getValue().filters()))) {
             schedule(isConfigured ? REMOVAL_SECONDS : START_SECONDS);
         }
         isConfigured = true;

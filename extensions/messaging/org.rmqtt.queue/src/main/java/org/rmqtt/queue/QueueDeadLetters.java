@@ -32,9 +32,11 @@ final class QueueDeadLetters implements DeadLetterStore.Owner {
                 definition.maxBytes(),
                 definition.whenFull(),
                 LISTED_BYTES);
-        this.store = new DeadLetterStore<>(this, host.clock(), DeadLetterStore.FOREVER, reader -> host.runtime()
-                .workQueues()
-                .open(settings, reader));
+        this.store = new DeadLetterStore<>(
+                this,
+                host.clock(),
+                DeadLetterStore.FOREVER,
+                reader -> host.runtime().workQueues().open(settings, reader));
         // while the store is full, failed messages stay in the queue
         this.toStore = new Appender(host, definition.name(), store.feed(), store.feed()::isFull, loop);
         // a retry must get into a full queue, or neither could drain

@@ -43,17 +43,16 @@ final class PayloadTimestamp {
     /** Returns the field's tag. */
     private static long skipField(ByteBuffer in) {
         long tag = readVarint(in);
-        long length =
-                switch ((int) tag & 7) {
-                    case VARINT -> {
-                        readVarint(in);
-                        yield 0;
-                    }
-                    case FIXED_64 -> Long.BYTES;
-                    case LENGTH_DELIMITED -> readVarint(in);
-                    case FIXED_32 -> Integer.BYTES;
-                    default -> throw new IllegalArgumentException("unsupported wire type");
-                };
+        long length = switch ((int) tag & 7) {
+            case VARINT -> {
+                readVarint(in);
+                yield 0;
+            }
+            case FIXED_64 -> Long.BYTES;
+            case LENGTH_DELIMITED -> readVarint(in);
+            case FIXED_32 -> Integer.BYTES;
+            default -> throw new IllegalArgumentException("unsupported wire type");
+        };
         if (tag >>> 3 == 0 || length < 0 || length > in.remaining()) {
             throw new IllegalArgumentException("invalid field number or length");
         }

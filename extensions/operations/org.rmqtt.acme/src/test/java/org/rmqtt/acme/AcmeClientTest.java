@@ -116,8 +116,9 @@ class AcmeClientTest {
     @CsvSource({"/order, 503, serverInternal", "/order, 429, rateLimited", "/account, 503, ''", "/nonce, 503, ''"})
     void theRetryAfterOfAnyErrorEndsTheOrder(String path, int status, String problem) throws Exception {
         assertThat(failedOrder(path, status, problem, "Tue, 01 Jan 2030 00:00:00 GMT"))
-                .isInstanceOfSatisfying(Authority.RetryLaterException.class, later -> assertThat(later.retryAfter)
-                        .isEqualTo("2030-01-01T00:00:00Z"));
+                .isInstanceOfSatisfying(
+                        Authority.RetryLaterException.class,
+                        later -> assertThat(later.retryAfter).isEqualTo("2030-01-01T00:00:00Z"));
         assertThat(failures).hasValue(1);
     }
 

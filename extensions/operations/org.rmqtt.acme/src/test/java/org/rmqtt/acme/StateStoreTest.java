@@ -43,10 +43,7 @@ class StateStoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     CN=R10,O=CA | a.example |  60 |  70 | true  | true
                     CN=R11,O=CA | a.example |  60 | 100 | true  | true
                     CN=R10,O=CA | a.example | -10 |  70 | false | false

@@ -221,9 +221,10 @@ final class BridgeConversion {
 
     private static boolean overlap(Stream<String> filters) {
         List<String> all = filters.distinct().toList();
-        return all.stream().anyMatch(one -> all.stream()
-                .anyMatch(
-                        other -> !one.equals(other) && Topics.common(one, other).isPresent()));
+        return all.stream()
+                .anyMatch(one -> all.stream()
+                        .anyMatch(other ->
+                                !one.equals(other) && Topics.common(one, other).isPresent()));
     }
 
     private String server() {

@@ -90,8 +90,13 @@ final class Conversion {
             output.notes.add(plugin.line().describe("no MQTT listener uses this plug-in"));
         });
         // the session storage has its own settings
-        config.plugins(Plugin.Kind.PERSIST_SQLITE).forEach(sqlite -> sqlite.options()
-                .all("plugin_opt_db_file", "plugin_opt_sync", "plugin_opt_flush_period", "plugin_opt_page_size"));
+        config.plugins(Plugin.Kind.PERSIST_SQLITE)
+                .forEach(sqlite -> sqlite.options()
+                        .all(
+                                "plugin_opt_db_file",
+                                "plugin_opt_sync",
+                                "plugin_opt_flush_period",
+                                "plugin_opt_page_size"));
         config.plugins(Plugin.Kind.SPARKPLUG_AWARE)
                 .filter(used::contains)
                 .findFirst()

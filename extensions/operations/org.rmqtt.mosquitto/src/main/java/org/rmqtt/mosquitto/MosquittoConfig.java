@@ -20,13 +20,11 @@ final class MosquittoConfig {
     private static final int MAX_BYTES = 16 << 20;
 
     /** These belong to a listener with {@code per_listener_settings}, and otherwise to the broker. */
-    private static final Set<String> SECURITY = names(
-            """
+    private static final Set<String> SECURITY = names("""
         acl_file allow_anonymous allow_zero_length_clientid auth_plugin auth_plugin_deny_special_chars auto_id_prefix
         password_file plugin psk_file""");
 
-    private static final Set<String> LISTENER = names(
-            """
+    private static final Set<String> LISTENER = names("""
         bind_interface cafile capath certfile ciphers ciphers_tls1.3 crlfile dhparamfile http_dir keyfile listener
         listener_allow_anonymous max_connections max_qos max_topic_alias maximum_qos mount_point plugin_use protocol
         psk_hint require_certificate socket_domain tls_engine tls_engine_kpass_sha1 tls_keyform tls_version
@@ -34,8 +32,7 @@ final class MosquittoConfig {
         accept_protocol_versions disable_client_cert_date_checks enable_proxy_protocol listener_auto_id_prefix
         max_topic_alias_broker proxy_protocol_v2_require_tls websockets_origin""");
 
-    private static final Set<String> BRIDGE = names(
-            """
+    private static final Set<String> BRIDGE = names("""
         address addresses bridge_alpn bridge_attempt_unsubscribe bridge_bind_address bridge_cafile bridge_capath
         bridge_certfile bridge_identity bridge_insecure bridge_keyfile bridge_max_packet_size bridge_outgoing_retain
         bridge_protocol_version bridge_psk bridge_require_ocsp bridge_tls_use_os_certs bridge_tls_version cleansession
@@ -45,8 +42,7 @@ final class MosquittoConfig {
         bridge_ciphers bridge_ciphers_tls1.3 bridge_max_topic_alias bridge_receive_maximum bridge_reload_type
         bridge_session_expiry_interval bridge_tcp_keepalive bridge_tcp_user_timeout""");
 
-    private static final Set<String> GLOBAL = names(
-            """
+    private static final Set<String> GLOBAL = names("""
         allow_duplicate_messages autosave_interval autosave_on_changes check_retain_source clientid_prefixes
         connection_messages global_plugin log_dest log_facility log_timestamp log_timestamp_format log_type
         max_inflight_bytes max_inflight_messages max_keepalive max_packet_size max_queued_bytes max_queued_messages
@@ -57,8 +53,7 @@ final class MosquittoConfig {
         enable_control_api global_max_clients global_max_connections packet_buffer_size retain_expiry_interval""");
 
     /** Mosquitto 2.0 does not start with one of these. */
-    private static final Set<String> SINCE_2_1 = names(
-            """
+    private static final Set<String> SINCE_2_1 = names("""
         accept_protocol_versions bridge_ciphers bridge_ciphers_tls1.3 bridge_max_topic_alias bridge_receive_maximum
         bridge_reload_type bridge_session_expiry_interval bridge_tcp_keepalive bridge_tcp_user_timeout
         bridge_tls_use_os_certs disable_client_cert_date_checks enable_control_api enable_proxy_protocol

@@ -38,23 +38,27 @@ class PersistenceFileTest {
     }
 
     private void message(long id, long expiresAt, String topic) {
-        chunk(2, out -> out.putLong(id)
-                .putLong(expiresAt)
-                .putInt(1)
-                .putInt(1)
-                .putInt(topic.length())
-                .putInt(0x0101)
-                .put(bytes("p" + topic + "x")));
+        chunk(
+                2,
+                out -> out.putLong(id)
+                        .putLong(expiresAt)
+                        .putInt(1)
+                        .putInt(1)
+                        .putInt(topic.length())
+                        .putInt(0x0101)
+                        .put(bytes("p" + topic + "x")));
         chunk(4, out -> out.putLong(id));
     }
 
     /** {@code tail} is what follows the 16 bytes that both formats have: port, length of the user name, and padding. */
     private void client(String id, long expiresAt, int tail) {
-        chunk(6, out -> out.putLong(expiresAt)
-                .putInt(-1)
-                .putInt(id.length())
-                .put(new byte[tail])
-                .put(bytes(id)));
+        chunk(
+                6,
+                out -> out.putLong(expiresAt)
+                        .putInt(-1)
+                        .putInt(id.length())
+                        .put(new byte[tail])
+                        .put(bytes(id)));
     }
 
     private byte[] database(int version, int tail, long expiresAt) {

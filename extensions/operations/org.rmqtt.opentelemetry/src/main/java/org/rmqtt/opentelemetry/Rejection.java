@@ -64,21 +64,20 @@ record Rejection(long points, String reason) {
     /** The value of a field, which is behind it then. */
     private static ByteBuffer content(ByteBuffer in, long tag) {
         int start = in.position();
-        int length =
-                switch ((int) (tag & 7)) {
-                    case VARINT -> {
-                        varint(in);
-                        yield in.position() - start;
-                    }
-                    case FIXED64 -> Long.BYTES;
-                    case FIXED32 -> Integer.BYTES;
-                    case LENGTH_DELIMITED -> {
-                        int size = Math.toIntExact(varint(in));
-                        start = in.position();
-                        yield size;
-                    }
-                    default -> throw new IllegalArgumentException("unknown protobuf wire type");
-                };
+        int length = switch ((int) (tag & 7)) {
+            case VARINT -> {
+                varint(in);
+                yield in.position() - start;
+            }
+            case FIXED64 -> Long.BYTES;
+            case FIXED32 -> Integer.BYTES;
+            case LENGTH_DELIMITED -> {
+                int size = Math.toIntExact(varint(in));
+                start = in.position();
+                yield size;
+            }
+            default -> throw new IllegalArgumentException("unknown protobuf wire type");
+        };
         in.position(start + length);
         return in.slice(start, length);
     }

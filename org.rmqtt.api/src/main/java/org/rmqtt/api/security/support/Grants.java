@@ -122,19 +122,17 @@ public final class Grants {
         if (!(json instanceof Map<?, ?> entry) || !(entry.get("topic") instanceof String topic)) {
             throw new IllegalArgumentException("topic is required");
         }
-        boolean allows =
-                switch (String.valueOf(entry.get("permission"))) {
-                    case "allow" -> true;
-                    case "deny" -> false;
-                    default -> throw new IllegalArgumentException("permission must be allow or deny");
-                };
-        Set<Authorizer.Action> actions =
-                switch (String.valueOf(entry.get("action"))) {
-                    case "publish" -> Set.of(Authorizer.Action.PUBLISH);
-                    case "subscribe" -> Set.of(Authorizer.Action.SUBSCRIBE);
-                    case "all" -> Set.of(Authorizer.Action.values());
-                    default -> throw new IllegalArgumentException("action must be publish, subscribe or all");
-                };
+        boolean allows = switch (String.valueOf(entry.get("permission"))) {
+            case "allow" -> true;
+            case "deny" -> false;
+            default -> throw new IllegalArgumentException("permission must be allow or deny");
+        };
+        Set<Authorizer.Action> actions = switch (String.valueOf(entry.get("action"))) {
+            case "publish" -> Set.of(Authorizer.Action.PUBLISH);
+            case "subscribe" -> Set.of(Authorizer.Action.SUBSCRIBE);
+            case "all" -> Set.of(Authorizer.Action.values());
+            default -> throw new IllegalArgumentException("action must be publish, subscribe or all");
+        };
         boolean literal = topic.startsWith(LITERAL);
         String written = literal ? topic.substring(LITERAL.length()) : topic;
         if (!Topics.isValidFilter(written)) {

@@ -182,8 +182,9 @@ public final class Discovery implements AutoCloseable {
         if (!why.equals(waiting) || System.nanoTime() - explainedNanos > EXPLAIN_NANOS) {
             explainedNanos = System.nanoTime();
             StringBuilder details = new StringBuilder();
-            seeds.latest().unresolved().forEach(name -> details.append("; cannot resolve ")
-                    .append(name));
+            seeds.latest()
+                    .unresolved()
+                    .forEach(name -> details.append("; cannot resolve ").append(name));
             failures.forEach((address, cause) ->
                     details.append("; ").append(address).append(": ").append(cause));
             LOG.info("Cluster discovery: {}{}", why, details);

@@ -141,11 +141,12 @@ public final class IdentityFile {
         text.append("node=").append(identity.nodeId()).append('\n');
         text.append("disk=").append(identity.diskId()).append('\n');
         text.append("cluster=").append(identity.clusterText()).append('\n');
-        identity.founders().forEach((node, disk) -> text.append(FOUNDER)
-                .append(node)
-                .append('=')
-                .append(disk)
-                .append('\n'));
+        identity.founders()
+                .forEach((node, disk) -> text.append(FOUNDER)
+                        .append(node)
+                        .append('=')
+                        .append(disk)
+                        .append('\n'));
         return text.toString().getBytes(UTF_8);
     }
 

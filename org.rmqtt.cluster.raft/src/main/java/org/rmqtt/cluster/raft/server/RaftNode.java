@@ -403,8 +403,9 @@ public final class RaftNode implements AutoCloseable {
         for (RaftPeerId peer : List.copyOf(connected)) {
             if (isStable() && !peers.contains(peer)) {
                 connected.remove(peer);
-                Threads.start("rmqtt-raft-close", () -> server.getServerRpc()
-                        .handleException(peer, new IOException("removed"), true));
+                Threads.start(
+                        "rmqtt-raft-close",
+                        () -> server.getServerRpc().handleException(peer, new IOException("removed"), true));
             }
         }
     }

@@ -118,7 +118,8 @@ public record InboxInstaller(InboxMover mover, ReplicaManager replicas, SessionR
         replicas.scheduler().stop();
         replicas.journal().setReplicated(false);
         replicas.recoveries().clear();
-        registry.all().forEach(session -> session.loop()
-                .execute(() -> session.replication().continueStandalone()));
+        registry.all()
+                .forEach(session ->
+                        session.loop().execute(() -> session.replication().continueStandalone()));
     }
 }

@@ -146,8 +146,9 @@ public final class InboxMover implements StateObserver {
         }
         Session session = why == Removal.NODE_LEFT ? registry.get(client.clientId()) : null;
         if (session != null) {
-            session.loop().execute(() -> Optional.ofNullable(LocalPrimaries.replicasOf(session))
-                    .ifPresent(ReplicaSet::goOnAlone));
+            session.loop()
+                    .execute(() -> Optional.ofNullable(LocalPrimaries.replicasOf(session))
+                            .ifPresent(ReplicaSet::goOnAlone));
         }
     }
 

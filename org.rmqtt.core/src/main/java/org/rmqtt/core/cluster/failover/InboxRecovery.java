@@ -281,8 +281,10 @@ final class InboxRecovery {
             records.forEach(record -> loader.add(record, snapshot.isInJournal(record.number())));
             records.forEach(record -> extent.add(record.number()));
             if (isLast) {
-                loader.finish(snapshot::get, replicas.journal().readable(), () -> session.loop()
-                        .execute(() -> takeOwn(snapshot, loader, extent)));
+                loader.finish(
+                        snapshot::get,
+                        replicas.journal().readable(),
+                        () -> session.loop().execute(() -> takeOwn(snapshot, loader, extent)));
             } else {
                 session.loop().execute(() -> {
                     if (!isDone) {
@@ -362,8 +364,10 @@ final class InboxRecovery {
         if (answer.isComplete) {
             Runnable take = () -> session.loop().execute(() -> take(giver, answer));
             // a previous session of this node may have the backlog
-            answer.loader.finish(answer.records::get, replicas.journal().readable(), () -> replicas.store()
-                    .afterSurrender(inbox(), take));
+            answer.loader.finish(
+                    answer.records::get,
+                    replicas.journal().readable(),
+                    () -> replicas.store().afterSurrender(inbox(), take));
         }
     }
 

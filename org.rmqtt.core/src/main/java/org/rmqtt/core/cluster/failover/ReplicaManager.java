@@ -153,8 +153,9 @@ public final class ReplicaManager {
 
     private void requestResend() {
         LoopReplicator first = replicators[0];
-        store.primaries().stream().filter(node -> node != ownNode).forEach(node -> first.loop()
-                .execute(() -> first.requestResend(node)));
+        store.primaries().stream()
+                .filter(node -> node != ownNode)
+                .forEach(node -> first.loop().execute(() -> first.requestResend(node)));
     }
 
     void onLoops(Consumer<LoopReplicator> action) {

@@ -62,9 +62,10 @@ public record ReplicationHandler(
             replicas.ended().release(contents.getInbox());
         } else if (backfill.getIsReply()) {
             LoopReplicator requester = replicas.replicator(backfill.getLoop());
-            requester.loop().execute(() -> requester
-                    .backfills()
-                    .onReply(fromNode, contents.getInbox(), contents.getTerm(), backfill));
+            requester
+                    .loop()
+                    .execute(() ->
+                            requester.backfills().onReply(fromNode, contents.getInbox(), contents.getTerm(), backfill));
         } else if (place != null && place.id() == contents.getInbox() && place.term() == contents.getTerm()) {
             SessionLoop loop = delivery.loop();
             backfills.handle(

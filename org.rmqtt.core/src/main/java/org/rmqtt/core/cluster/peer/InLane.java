@@ -196,8 +196,10 @@ final class InLane {
         accepting.add(acceptance);
         for (long rest = loops; rest != 0; rest &= rest - 1) {
             acceptance.handovers++;
-            loop.delivery().after(hub.loop(Long.numberOfTrailingZeros(rest)), () -> loop.loop()
-                    .execute(acceptance::handedOver));
+            loop.delivery()
+                    .after(
+                            hub.loop(Long.numberOfTrailingZeros(rest)),
+                            () -> loop.loop().execute(acceptance::handedOver));
         }
         acceptance.handedOver();
         scheduleParking();

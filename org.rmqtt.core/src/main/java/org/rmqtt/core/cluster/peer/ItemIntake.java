@@ -108,8 +108,14 @@ final class ItemIntake {
             case FOLLOW -> {
                 Message message =
                         WireMessages.decode(item.getFollow().getEntry().getMessage());
-                lanes.delivery().persistence().aside(message, more, done, () -> hub.items()
-                        .onFollow(item.getFollow(), item.getIndex(), message, lanes.delivery()));
+                lanes.delivery()
+                        .persistence()
+                        .aside(
+                                message,
+                                more,
+                                done,
+                                () -> hub.items()
+                                        .onFollow(item.getFollow(), item.getIndex(), message, lanes.delivery()));
             }
             default -> LOG.warn("Node {} sent an item of an unknown type", node);
         }
@@ -174,8 +180,11 @@ final class ItemIntake {
         CapacityReports.receive(hub, node, settled);
         if (settled.getLane() >= 0 && settled.getLane() < hub.laneCount()) {
             SessionLoop keeper = hub.loop(settled.getLane());
-            lanes.delivery().after(keeper, () -> settled.getKeptList()
-                    .forEach(hub.lanes(keeper).kept()::settled));
+            lanes.delivery()
+                    .after(
+                            keeper,
+                            () -> settled.getKeptList()
+                                    .forEach(hub.lanes(keeper).kept()::settled));
         }
     }
 }

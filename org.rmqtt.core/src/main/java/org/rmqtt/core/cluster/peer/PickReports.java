@@ -21,8 +21,9 @@ final class PickReports {
     /** Adds a message; whether it is the first one that waits. */
     boolean add(Share share) {
         boolean first = waiting.isEmpty();
-        waiting.computeIfAbsent(PeerHub.laneKey(share.keeper(), share.lane()), key -> SettledProto.newBuilder()
-                        .setLane(share.lane()))
+        waiting.computeIfAbsent(
+                        PeerHub.laneKey(share.keeper(), share.lane()),
+                        key -> SettledProto.newBuilder().setLane(share.lane()))
                 .addKept(share.kept());
         return first;
     }

@@ -157,8 +157,12 @@ final class Rerouting {
     /** Gives one client a message, whose session is at a node, which may be this one. */
     void give(NodeRef to, ItemProto item, Message message, Ticket ticket) {
         if (to.id() == hub.ownId()) {
-            delivery.persistence().local(message, ticket == null ? new Ticket() : ticket, item, () -> hub.items()
-                    .onFollow(item.getFollow(), item.getIndex(), message, delivery));
+            delivery.persistence()
+                    .local(
+                            message,
+                            ticket == null ? new Ticket() : ticket,
+                            item,
+                            () -> hub.items().onFollow(item.getFollow(), item.getIndex(), message, delivery));
         } else {
             lanes.follow(to, item, message, ticket);
         }

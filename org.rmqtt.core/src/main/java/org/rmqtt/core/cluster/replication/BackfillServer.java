@@ -45,8 +45,12 @@ public final class BackfillServer {
         if (request.getWantedCount() > 0) {
             store.afterSurrender(
                     place.id(),
-                    () -> read(place, request.getWantedList(), maxBytes, reply, () -> journal.loop()
-                            .execute(() -> replier.accept(reply.build()))));
+                    () -> read(
+                            place,
+                            request.getWantedList(),
+                            maxBytes,
+                            reply,
+                            () -> journal.loop().execute(() -> replier.accept(reply.build()))));
             return;
         }
         boolean isStored = store.access(place.id(), replica -> {
@@ -98,8 +102,9 @@ public final class BackfillServer {
     }
 
     private boolean areUnchanged(InboxPlace place, List<RecordRef> records) {
-        return store.access(place.id(), replica -> records.stream()
-                .allMatch(record -> record.equals(replica.records.get(record.number()))));
+        return store.access(
+                place.id(),
+                replica -> records.stream().allMatch(record -> record.equals(replica.records.get(record.number()))));
     }
 
     private static void fill(BackfillProto.Builder reply, List<Long> wanted, List<StoredRecord> found, int maxBytes) {

@@ -310,9 +310,9 @@ final class Applier {
         if (isUnsaved) {
             isUnsaved = false;
             try {
-                file.write(
-                        receipts.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                                .line())));
+                file.write(receipts.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, each -> each.getValue().line())));
             } catch (IOException e) {
                 LOG.warn(
                         "Failed to write {}; the next start will apply the latest changes again: {}",

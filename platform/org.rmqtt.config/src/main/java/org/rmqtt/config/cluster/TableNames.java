@@ -122,13 +122,15 @@ final class TableNames {
     /** The latest name that the cluster has given each table, with the index at which it did so; the oldest first. */
     private List<Named> named() {
         List<Named> all = new ArrayList<>();
-        companions.values().stream().distinct().forEach(companion -> table(companion.key())
-                .filter(path -> path.rest().equals(TablePath.NAME))
-                .ifPresent(path -> all.add(new Named(
-                        path.list(),
-                        companion.names(),
-                        Objects.requireNonNull(entry(companion.logKey())),
-                        path.index()))));
+        companions.values().stream()
+                .distinct()
+                .forEach(companion -> table(companion.key())
+                        .filter(path -> path.rest().equals(TablePath.NAME))
+                        .ifPresent(path -> all.add(new Named(
+                                path.list(),
+                                companion.names(),
+                                Objects.requireNonNull(entry(companion.logKey())),
+                                path.index()))));
         return all.stream()
                 .filter(table -> table.entry.value() != null
                         && all.stream()

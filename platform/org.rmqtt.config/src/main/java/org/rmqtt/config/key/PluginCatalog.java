@@ -111,9 +111,10 @@ public final class PluginCatalog {
 
     /** Where a plug-in declares its keys. A shipped plug-in's declaration cannot be replaced. */
     public synchronized Optional<Declaration> declaration(String plugin) {
-        return Optional.ofNullable(shipped().get(plugin)).or(() -> deployed.declarations()
-                .filter(each -> each.plugin().equals(plugin))
-                .findFirst());
+        return Optional.ofNullable(shipped().get(plugin))
+                .or(() -> deployed.declarations()
+                        .filter(each -> each.plugin().equals(plugin))
+                        .findFirst());
     }
 
     /** The plug-in whose file holds the properties of a PID: any of this project, and others that declare their keys. */

@@ -27,8 +27,11 @@ import org.rmqtt.support.link.LinkStore;
  * @param main the path of {@code rmqtt.toml}
  */
 record RunningNode(
-        NodeProperties node, ClusterSettings cluster, @Nullable String main, String author, GrantBacklogs backlogs)
-        implements LinkStore {
+        NodeProperties node,
+        ClusterSettings cluster,
+        @Nullable String main,
+        String author,
+        GrantBacklogs backlogs) implements LinkStore {
     private static final long TIMEOUT_SECONDS = 60;
 
     @Override

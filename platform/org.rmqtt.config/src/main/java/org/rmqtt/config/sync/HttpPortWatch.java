@@ -33,8 +33,9 @@ final class HttpPortWatch {
     private boolean isClosed() {
         try {
             return context.getAllServiceReferences(null, "(osgi.http.endpoint=*)") == null
-                    && Stream.of(context.getBundles()).anyMatch(bundle -> String.valueOf(bundle.getSymbolicName())
-                            .startsWith(Catalog.HTTP_PID + ".jetty"));
+                    && Stream.of(context.getBundles())
+                            .anyMatch(bundle ->
+                                    String.valueOf(bundle.getSymbolicName()).startsWith(Catalog.HTTP_PID + ".jetty"));
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }

@@ -44,9 +44,11 @@ final class SettingsView {
             Map<String, Value> configured = loaded.configured().getOrDefault(pid, Map.of());
             Set<String> properties = new TreeSet<>(values.keySet());
             properties.addAll(configured.keySet());
-            Paths.of(pid, "", catalog).map(Paths.Place::section).ifPresent(section -> section.keys().stream()
-                    .filter(DeclaredKey::acts)
-                    .forEach(key -> properties.add(key.name())));
+            Paths.of(pid, "", catalog)
+                    .map(Paths.Place::section)
+                    .ifPresent(section -> section.keys().stream()
+                            .filter(DeclaredKey::acts)
+                            .forEach(key -> properties.add(key.name())));
             properties.removeIf(property -> Catalog.isDerived(pid, property) || property.startsWith("org."));
             Map<String, Object> changed = loaded.overridden(pid);
             for (String property : properties) {

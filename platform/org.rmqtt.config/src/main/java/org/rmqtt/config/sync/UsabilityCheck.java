@@ -72,9 +72,10 @@ public record UsabilityCheck(PluginCatalog catalog, ConfigFiles files, Predicate
         }
         Map<String, Map<String, Object>> properties = loaded.properties();
         Map<String, Object> node = new HashMap<>();
-        catalog.main().forEach((name, each) -> properties
-                .getOrDefault(each.pid(), Map.of())
-                .forEach((key, value) -> node.put(name + "." + key, value)));
+        catalog.main()
+                .forEach((name, each) -> properties
+                        .getOrDefault(each.pid(), Map.of())
+                        .forEach((key, value) -> node.put(name + "." + key, value)));
         Table settings = section.schema()
                 .read(properties.getOrDefault(section.pid(), Map.of()))
                 .settings();

@@ -136,9 +136,7 @@ class ProductionChecklistTest {
     @Test
     void aRequiredSecurityPluginWithoutItsJarIsAWarning() throws IOException {
         Path stored = Files.createDirectories(withMode(data, "rwx------").resolve("deployed"));
-        Files.writeString(
-                data.resolve("security-plugins"),
-                """
+        Files.writeString(data.resolve("security-plugins"), """
                 UNLISTED guard
                 UNLISTED com.example.unnamed
                 UNLISTED damaged
@@ -171,11 +169,7 @@ class ProductionChecklistTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             main | allow_anonymous = false | allow_anonymous = true | listener.tls.a.allow_anonymous is true
             main | allow_anonymous = true | "allow_anonymous = true\\nproxy_protocol = true" | listener.tcp.local.allow_anonymous
             main | enable = false | "" | listener.ws.off accepts connections without TLS
@@ -237,11 +231,7 @@ class ProductionChecklistTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             listener.tcp.a = {addr = '127.0.0.1:1', enable = false} | true
             listener.tls.a.addr = '127.0.0.1:1' | true
             listener.tls.a = {addr = '127.0.0.1:1', cert = 'missing', key = 'missing'} | true

@@ -144,9 +144,11 @@ class RandomChangesTest {
         private static Map<String, Map<String, Object>> actual(TestNode node) {
             Map<String, Object> values = node.properties().getOrDefault(TestNode.PID, Map.of());
             Map<String, Map<String, Object>> all = new TreeMap<>(Map.of(TOP, top(values)));
-            TablePath.tables(values, "bridges").values().forEach(table -> assertThat(all.put(server(table), table))
-                    .as("a second table like %s", table)
-                    .isNull());
+            TablePath.tables(values, "bridges")
+                    .values()
+                    .forEach(table -> assertThat(all.put(server(table), table))
+                            .as("a second table like %s", table)
+                            .isNull());
             return all;
         }
 
@@ -362,9 +364,11 @@ class RandomChangesTest {
                             joiner.properties().getOrDefault(TestNode.PID, Map.of()), "bridges")
                     .values()) {
                 if (table.containsKey("server") && !renamedLocally.contains(server(table))) {
-                    committed.getOrDefault(server(table), Map.of()).forEach((key, value) -> assertThat(table.get(key))
-                            .as("%s of %s", key, table)
-                            .isEqualTo(value));
+                    committed
+                            .getOrDefault(server(table), Map.of())
+                            .forEach((key, value) -> assertThat(table.get(key))
+                                    .as("%s of %s", key, table)
+                                    .isEqualTo(value));
                 }
             }
         }

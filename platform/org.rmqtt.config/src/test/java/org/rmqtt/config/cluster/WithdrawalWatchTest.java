@@ -200,11 +200,13 @@ class WithdrawalWatchTest {
     @Test
     void aNodeThatIsAheadOfARecoveredLogCommitsItsWithdrawalsAgain() {
         RevocationNode.Cluster recovered = new RevocationNode.Cluster();
-        cluster.log.history().forEach(each -> recovered
-                .log
-                .append(each.author(), each.changes())
-                .toCompletableFuture()
-                .join());
+        cluster.log
+                .history()
+                .forEach(each -> recovered
+                        .log
+                        .append(each.author(), each.changes())
+                        .toCompletableFuture()
+                        .join());
         running = nodes.subList(0, 2);
         nodes.get(0).revoke("pump", List.of());
         nodes.get(0).grant("valve", "v2");

@@ -34,8 +34,7 @@ class PluginCatalogTest {
     private static final String JAR = "org.rmqtt.some-1.jar";
 
     /** Compiled by the test, so that it is in the jar alone and not on the class path. */
-    private static final String SOURCE =
-            """
+    private static final String SOURCE = """
             import org.rmqtt.api.config.*;
 
             @MoreKeys(

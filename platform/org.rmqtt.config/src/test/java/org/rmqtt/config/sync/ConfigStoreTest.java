@@ -64,9 +64,7 @@ class ConfigStoreTest {
 
     @Test
     void aDeletedListenerLeavesTheFile() throws IOException {
-        write(
-                "rmqtt.toml",
-                """
+        write("rmqtt.toml", """
                 listener.defaults.max_inflight = 5
                 listener.tcp.a.addr = '127.0.0.1:1'
                 [listener.tcp.b]
@@ -123,9 +121,7 @@ class ConfigStoreTest {
     void theOverlayAndTheSecretsOfEarlierReleasesStayInForceUntilTheNextEdit() throws IOException {
         write("data/config/rmqtt.toml", "mqtt.max_sessions = 2\n");
         write("data/config/plugins/rmqtt-bridge-test.toml", "bridges.0.qos = 1\nbridges.2.name = 'c'\n");
-        write(
-                "data/secrets",
-                """
+        write("data/secrets", """
                 org.rmqtt.bridge.test\\ bridges.0.password=0 "of a"
                 org.rmqtt.bridge.test\\ bridges.1.password=1234 "replaced by an edit"
                 org.rmqtt.bridge.test\\ bridges.2.password=0 1234

@@ -42,11 +42,7 @@ class UsabilityCheckTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '"',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             a missing file     | listed   | keys = 'present' | listed   | keys = 'absent'  | rmqtt-guard: absent does not exist
             no settings        | listed   | keys = 'present' | listed   | ""               | rmqtt-guard: keys is missing
             started by hand    | by hand  | keys = 'present' | by hand  | keys = 'absent'  | rmqtt-guard: absent does not exist

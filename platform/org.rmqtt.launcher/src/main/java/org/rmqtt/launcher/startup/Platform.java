@@ -13,12 +13,11 @@ final class Platform {
         String os = osName.startsWith("Windows")
                 ? "windows"
                 : osName.startsWith("Mac") ? "osx" : osName.toLowerCase(Locale.ROOT);
-        String arch =
-                switch (osArch) {
-                    case "amd64" -> "x86_64";
-                    case "aarch64" -> "aarch_64";
-                    default -> osArch;
-                };
+        String arch = switch (osArch) {
+            case "amd64" -> "x86_64";
+            case "aarch64" -> "aarch_64";
+            default -> osArch;
+        };
         return jar.endsWith("-" + os + "-" + arch + ".jar");
     }
 }

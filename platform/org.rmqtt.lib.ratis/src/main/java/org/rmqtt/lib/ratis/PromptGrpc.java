@@ -89,9 +89,10 @@ public final class PromptGrpc implements RpcType {
 
         private static Parameters customized(Parameters parameters, OwnRequests requests) {
             WithheldVetoes vetoes = new WithheldVetoes(Abstention.of(parameters));
-            GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> server.directExecutor()
-                    .intercept(requests)
-                    .intercept(vetoes));
+            GrpcConfigKeys.Server.setServicesCustomizer(
+                    parameters,
+                    (server, types) ->
+                            server.directExecutor().intercept(requests).intercept(vetoes));
             return parameters;
         }
 

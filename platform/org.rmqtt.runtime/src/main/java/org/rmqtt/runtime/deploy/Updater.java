@@ -103,7 +103,10 @@ final class Updater {
         for (ManagedBundle managed : removals) {
             endUpdate(managed);
             installer.submit(new Swap(
-                    managed, null, true, result -> result.filter(failure -> !failure.equals(Failure.SUPERSEDED))
+                    managed,
+                    null,
+                    true,
+                    result -> result.filter(failure -> !failure.equals(Failure.SUPERSEDED))
                             .ifPresent(failure -> LOG.error(
                                     "Failed to uninstall the bundle of {}: {}", managed.location, failure.reason()))));
         }

@@ -155,12 +155,11 @@ final class BootWait {
 
     /** Whether a plug-in is neither ready nor has failed. */
     private boolean isPending(String name, Observation now) {
-        boolean mayBecomeReady =
-                switch (now.status().state()) {
-                    case READY, FAILED -> false;
-                    case STARTING -> plugins.isAwaited(name) || !now.status().isOverdue();
-                    case STOPPED, STOPPING, WAITING -> plugins.isAwaited(name);
-                };
+        boolean mayBecomeReady = switch (now.status().state()) {
+            case READY, FAILED -> false;
+            case STARTING -> plugins.isAwaited(name) || !now.status().isOverdue();
+            case STOPPED, STOPPING, WAITING -> plugins.isAwaited(name);
+        };
         return isExpected(name, now) && (mayBecomeReady || now.pending().isPresent());
     }
 

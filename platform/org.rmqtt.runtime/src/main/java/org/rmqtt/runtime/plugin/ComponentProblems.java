@@ -127,8 +127,9 @@ record ComponentProblems(BundleContext context, ServiceComponentRuntime componen
 
     /** The plug-in's condition is registered, but SCR may still be binding it on another thread. */
     private static boolean isBeingSwitchedOn(String plugin, ComponentConfigurationDTO component) {
-        return Arrays.stream(component.unsatisfiedReferences).allMatch(reference -> String.valueOf(reference.target)
-                .endsWith(PluginRegistry.CONDITION + plugin + ")"));
+        return Arrays.stream(component.unsatisfiedReferences)
+                .allMatch(reference ->
+                        String.valueOf(reference.target).endsWith(PluginRegistry.CONDITION + plugin + ")"));
     }
 
     /** The first exception of a stack trace that is not a mere wrapper. */

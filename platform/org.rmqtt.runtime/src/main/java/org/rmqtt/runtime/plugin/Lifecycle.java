@@ -201,10 +201,11 @@ public final class Lifecycle implements AutoCloseable {
         boolean isAsked =
                 isPlugin(name, bundle) && components.state() != State.FAILED && components.state() != State.STARTING;
         Observation seen = new Observation(components, readiness.reports(name, isAsked ? bundle : null));
-        Optional<PluginStatus> failure = linkageFailure(bundle).or(() -> seen.reports().stream()
-                .flatMap(report -> report.failure().stream())
-                .findFirst()
-                .map(reason -> new PluginStatus(State.FAILED, Cause.READINESS, reason)));
+        Optional<PluginStatus> failure = linkageFailure(bundle)
+                .or(() -> seen.reports().stream()
+                        .flatMap(report -> report.failure().stream())
+                        .findFirst()
+                        .map(reason -> new PluginStatus(State.FAILED, Cause.READINESS, reason)));
         PluginStatus status = components;
         if (isAsked && !isRequested(name, bundle, seen.reports())) {
             status = new PluginStatus(State.STOPPED, Cause.NOT_REQUESTED, "");

@@ -53,13 +53,12 @@ public record PluginStatus(State state, Cause cause, String reason, Duration age
 
     /** Why the plug-in is not ready, as the predicate of a sentence; empty if it is ready. */
     String problem() {
-        String predicate =
-                switch (state) {
-                    case READY -> "";
-                    case STOPPED, STOPPING -> "has not started";
-                    case STARTING, WAITING -> "is not ready";
-                    case FAILED -> cause == Cause.READINESS ? "failed to become ready" : "failed to start";
-                };
+        String predicate = switch (state) {
+            case READY -> "";
+            case STOPPED, STOPPING -> "has not started";
+            case STARTING, WAITING -> "is not ready";
+            case FAILED -> cause == Cause.READINESS ? "failed to become ready" : "failed to start";
+        };
         return reason.isEmpty() ? predicate : predicate + ": " + reason;
     }
 }

@@ -304,12 +304,11 @@ final class Plugins implements PluginRegistry {
         if (state == Bundle.ACTIVE && isIdle) {
             return new PluginView(name, version, State.STOPPED, "");
         }
-        boolean hasFailed =
-                switch (status.state()) {
-                    case STOPPED, READY, STOPPING -> false;
-                    case STARTING, WAITING -> status.isOverdue() || status.cause() == Cause.COMPONENT;
-                    case FAILED -> isWanted(name, bundle) && !lifecycle.hasOwnAlarm(bundle, status);
-                };
+        boolean hasFailed = switch (status.state()) {
+            case STOPPED, READY, STOPPING -> false;
+            case STARTING, WAITING -> status.isOverdue() || status.cause() == Cause.COMPONENT;
+            case FAILED -> isWanted(name, bundle) && !lifecycle.hasOwnAlarm(bundle, status);
+        };
         if (hasFailed) {
             return new PluginView(name, version, State.FAILED, status.reason());
         }

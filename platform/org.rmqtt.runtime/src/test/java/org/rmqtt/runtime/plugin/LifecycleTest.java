@@ -63,10 +63,12 @@ class LifecycleTest {
     }
 
     static Stream<Arguments> starts() {
-        return stops().map(Arguments::get).flatMap(each -> Stream.of(Point.START, Point.LOAD)
-                // nothing interrupts the plug-in's own thread
-                .filter(point -> point == Point.START || (each[1] != Behavior.STUCK && each[1] != Behavior.SOUND))
-                .map(point -> Arguments.of(each[0], each[1], point)));
+        return stops().map(Arguments::get)
+                .flatMap(each -> Stream.of(Point.START, Point.LOAD)
+                        // nothing interrupts the plug-in's own thread
+                        .filter(point ->
+                                point == Point.START || (each[1] != Behavior.STUCK && each[1] != Behavior.SOUND))
+                        .map(point -> Arguments.of(each[0], each[1], point)));
     }
 
     private static byte[] authenticator(int version) throws IOException {
@@ -106,12 +108,11 @@ class LifecycleTest {
         if (script.behavior() == Behavior.SOUND || script.behavior() == Behavior.THROWING) {
             return;
         }
-        State state =
-                switch (script.point()) {
-                    case START -> State.STARTING;
-                    case LOAD, REPORT -> State.WAITING;
-                    case STOP -> State.STOPPING;
-                };
+        State state = switch (script.point()) {
+            case START -> State.STARTING;
+            case LOAD, REPORT -> State.WAITING;
+            case STOP -> State.STOPPING;
+        };
         node.awaitState(NAME, script.version(), state);
         Duration rest = Duration.ofHours(1);
         node.elapse(TestNode.DEADLINE.minus(rest));

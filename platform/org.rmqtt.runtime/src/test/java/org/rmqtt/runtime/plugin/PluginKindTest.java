@@ -59,10 +59,7 @@ class PluginKindTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             security | plugin.PluginFigures  | ''                                     | ''
             security | event.BrokerListener  | ''                                     | ''
             security | event.BrokerListener  | RMQTT-Awaited: true                    | ''

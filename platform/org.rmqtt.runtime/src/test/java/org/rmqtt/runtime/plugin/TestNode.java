@@ -205,10 +205,12 @@ final class TestNode {
     }
 
     void awaitState(String name, int version, State state) {
-        until(name + " " + version + " is " + state, () -> bundle(name)
-                .filter(each -> each.getVersion().getMajor() == version
-                        && lifecycle.status(each).state() == state)
-                .isPresent());
+        until(
+                name + " " + version + " is " + state,
+                () -> bundle(name)
+                        .filter(each -> each.getVersion().getMajor() == version
+                                && lifecycle.status(each).state() == state)
+                        .isPresent());
     }
 
     /** Waits until a deployed jar is the one to return to after a restart. */

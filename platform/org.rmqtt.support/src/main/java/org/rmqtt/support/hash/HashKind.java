@@ -143,12 +143,11 @@ public enum HashKind {
 
     private static boolean isArgon2(Matcher hash, byte[] password) {
         int kilobytes = Integer.parseInt(hash.group(2));
-        int type =
-                switch (hash.group(1)) {
-                    case "d" -> Argon2Parameters.ARGON2_d;
-                    case "i" -> Argon2Parameters.ARGON2_i;
-                    default -> Argon2Parameters.ARGON2_id;
-                };
+        int type = switch (hash.group(1)) {
+            case "d" -> Argon2Parameters.ARGON2_d;
+            case "i" -> Argon2Parameters.ARGON2_i;
+            default -> Argon2Parameters.ARGON2_id;
+        };
         byte[] expected = decoded(hash, 6);
         byte[] found = new byte[expected.length];
         ARGON2_ROOM.acquireUninterruptibly(kilobytes);

@@ -15,8 +15,7 @@ final class SiteFile {
 
     /** The filters are those of the site. */
     static String write(String name, HubEndpoint hub, String secret, List<String> in, List<String> out) {
-        StringBuilder text = new StringBuilder(
-                """
+        StringBuilder text = new StringBuilder("""
                 # One site's side of a link. This file contains the link's secret. At the site, run: rmqttd link join FILE
                 # Or save it there as plugins/rmqtt-link.toml, and add "rmqtt-link" to plugins.default_startups.
                 [[links]]

@@ -41,12 +41,11 @@ public record FileText(String text, Encoding encoding, boolean marked, boolean r
     /** Finds out how a file was saved; every file can be read. */
     public static FileText of(byte[] bytes) {
         Encoding encoding = encoding(bytes);
-        String text =
-                switch (encoding) {
-                    case UTF_8 -> decode(bytes);
-                    case UTF_16LE -> new String(bytes, StandardCharsets.UTF_16LE);
-                    case UTF_16BE -> new String(bytes, StandardCharsets.UTF_16BE);
-                };
+        String text = switch (encoding) {
+            case UTF_8 -> decode(bytes);
+            case UTF_16LE -> new String(bytes, StandardCharsets.UTF_16LE);
+            case UTF_16BE -> new String(bytes, StandardCharsets.UTF_16BE);
+        };
         boolean marked = text.startsWith(MARK);
         String content = marked ? text.substring(1) : text;
         boolean returnsOnly = content.indexOf('\n') < 0 && content.indexOf('\r') >= 0;

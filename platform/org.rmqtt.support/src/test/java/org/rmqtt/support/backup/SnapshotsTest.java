@@ -48,8 +48,9 @@ class SnapshotsTest {
         assertThatIOException()
                 .isThrownBy(() -> take(path -> true))
                 .withMessageContainingAll(data.toString(), "and to " + System.getProperty("java.io.tmpdir"));
-        assertThat(attempts).hasSize(2).allSatisfy(directory -> assertThat(directory)
-                .doesNotExist());
+        assertThat(attempts)
+                .hasSize(2)
+                .allSatisfy(directory -> assertThat(directory).doesNotExist());
     }
 
     @Test

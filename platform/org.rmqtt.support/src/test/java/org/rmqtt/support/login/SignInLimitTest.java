@@ -66,8 +66,10 @@ class SignInLimitTest {
             threads.add(thread);
             thread.start();
         }
-        Await.until("all attempts have begun", () -> threads.stream()
-                .allMatch(thread -> thread.getState() == Thread.State.WAITING || !thread.isAlive()));
+        Await.until(
+                "all attempts have begun",
+                () -> threads.stream()
+                        .allMatch(thread -> thread.getState() == Thread.State.WAITING || !thread.isAlive()));
 
         verdict.complete(Optional.of("correct").filter(any -> areCorrect));
         for (Thread thread : threads) {

@@ -59,9 +59,7 @@ class TableListsTest {
                 parse("# top\nq.0.name = 'a'  # first\n# why\nq.0.max = 0x10\nlimit = 1\nq.1.name = 'b'\n# end\n");
         assertThat(file.values()).containsEntry("q.1.name", "b");
 
-        assertThat(file.with("q.1.max", 2).text())
-                .isEqualTo(
-                        """
+        assertThat(file.with("q.1.max", 2).text()).isEqualTo("""
                         # top
                         limit = 1
                         # end
@@ -79,10 +77,7 @@ class TableListsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     q.0.n = 1;q.0.m = 2;;[[q]];n = 2 | 4: [[q]] cannot be mixed with q.0.n in line 1; write every table of this list as [[q]]
                     [[b]];e.0.t = 1;[[b.e]];t = 2    | 3: [[b.e]] cannot be mixed with b.0.e.0.t in line 2; write every table of this list as [[b.e]]
                     """)

@@ -95,8 +95,9 @@ final class NodeSettings {
     }
 
     boolean hasPasswordUser(String name) throws IOException {
-        return read(home.resolve("passwd")).lines().anyMatch(line -> line.strip()
-                .startsWith(name + ":"));
+        return read(home.resolve("passwd"))
+                .lines()
+                .anyMatch(line -> line.strip().startsWith(name + ":"));
     }
 
     /** Refuses a configuration in which {@link #addDeviceListener} would change who may use an existing listener. */

@@ -35,9 +35,7 @@ final class NodeFiles {
     Map<String, String> of(int nodeId) {
         Map<String, String> files = new LinkedHashMap<>();
         files.put("rmqtt.toml", main(nodeId) + (setup.acmeUrl().isPresent() ? dashboard() : ""));
-        files.put(
-                "plugins/rmqtt-acl.toml",
-                """
+        files.put("plugins/rmqtt-acl.toml", """
                 # [permission, who, action, topics]. The first matching rule decides; see docs/guides/access-rules.md.
                 rules = [
                     ["allow", { user = %s }, "pubsub", ["$SYS/#", "#"]],
@@ -45,54 +43,39 @@ final class NodeFiles {
                     # Other users may use all other topics.
                     ["allow", "all"],
                 ]
-                """
-                        .formatted(quote(setup.user())));
-        files.put(
-                "plugins/rmqtt-auth-file.toml",
-                """
+                """.formatted(quote(setup.user())));
+        files.put("plugins/rmqtt-auth-file.toml", """
                 # On a listener that takes user names from client certificates, only the users in passwd need a password.
                 allow_certificates = true
                 """);
-        files.put(
-                API_FILE,
-                """
+        files.put(API_FILE, """
                 # The administrator's token for the dashboard and the HTTP API.
                 http_bearer_token = "%s"
                 message_expiry_interval = "0"
-                """
-                        .formatted(token));
-        files.put(
-                "plugins/rmqtt-session-storage.toml",
-                """
+                """.formatted(token));
+        files.put("plugins/rmqtt-session-storage.toml", """
                 # The disk quota for sessions and messages. At the quota, publishers are refused.
                 storage.disk.max_size = "10GB"
                 """);
-        files.put(
-                "plugins/rmqtt-retainer.toml",
-                """
+        files.put("plugins/rmqtt-retainer.toml", """
                 # A larger message is delivered but not retained. Raise it together with max_packet_size.
                 max_payload_size = "2MB"
                 """);
-        files.put(
-                "plugins/rmqtt-web-hook.toml",
-                """
+        files.put("plugins/rmqtt-web-hook.toml", """
                 # Where alarms go. Use a URL that notifies somebody; see docs/guides/monitoring.md.
                 urls = [%s]
                 rule.alarm_raised = [{ action = "raised" }]
                 rule.alarm_cleared = [{ action = "cleared" }]
-                """
-                        .formatted(quote(setup.alarmUrl())));
+                """.formatted(quote(setup.alarmUrl())));
         setup.acmeUrl().ifPresent(url -> files.put("plugins/rmqtt-acme.toml", acme(url)));
         if (isCluster()) {
             files.put(
-                    "plugins/rmqtt-cluster-raft.toml",
-                    """
+                    "plugins/rmqtt-cluster-raft.toml", """
                     # The same on all nodes. The secret gives both ports mutual TLS.
                     node_grpc_addrs = [%s]
                     raft_peer_addrs = [%s]
                     secret = "%s"
-                    """
-                            .formatted(addresses(5363), addresses(6003), clusterSecret));
+                    """.formatted(addresses(5363), addresses(6003), clusterSecret));
         }
         files.put(TICKET_FILE, ticketSecret + "\n");
         return files;
@@ -105,11 +88,8 @@ final class NodeFiles {
                 directory = %s
                 accept_terms = true
                 file = %s
-                """
-                .formatted(
-                        setup.hosts().stream().map(Quoting::quote).collect(joining(", ")),
-                        quote(url),
-                        quote(acmeFile()));
+                """.formatted(
+                setup.hosts().stream().map(Quoting::quote).collect(joining(", ")), quote(url), quote(acmeFile()));
     }
 
     private Path acmeFile() {
@@ -123,8 +103,7 @@ final class NodeFiles {
                 http.cert = %1$s
                 http.key = %1$s
                 #http.laddr = "0.0.0.0:6060"
-                """
-                .formatted(quote(acmeFile()));
+                """.formatted(quote(acmeFile()));
     }
 
     private boolean isCluster() {
@@ -172,8 +151,7 @@ final class NodeFiles {
 
                 # WebSocket over TLS.
                 #listener.wss.external.addr = "0.0.0.0:8443"
-                """
-                .formatted(
+                """.formatted(
                         nodeId,
                         plugins,
                         quote(acme.or(setup::cert).orElse(setup.installDir().resolve("server.pem"))),
@@ -187,8 +165,7 @@ final class NodeFiles {
                 # Clients that support ECDSA get this faster certificate. Replace or remove it when you replace cert.
                 listener.defaults.ecdsa_cert = %s
                 listener.defaults.ecdsa_key = %s
-                """
-                .formatted(
+                """.formatted(
                         quote(setup.installDir().resolve(Setup.ECDSA_FILE)),
                         quote(setup.installDir().resolve(Setup.ECDSA_KEY_FILE)));
     }

@@ -107,12 +107,11 @@ enum KeyKind {
     }
 
     KeyPair generate() throws GeneralSecurityException {
-        AlgorithmParameterSpec parameters =
-                switch (this) {
-                    case RSA -> new RSAKeyGenParameterSpec(MIN_RSA_BITS, RSAKeyGenParameterSpec.F4);
-                    case ED25519 -> NamedParameterSpec.ED25519;
-                    default -> new ECGenParameterSpec(oid);
-                };
+        AlgorithmParameterSpec parameters = switch (this) {
+            case RSA -> new RSAKeyGenParameterSpec(MIN_RSA_BITS, RSAKeyGenParameterSpec.F4);
+            case ED25519 -> NamedParameterSpec.ED25519;
+            default -> new ECGenParameterSpec(oid);
+        };
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(parameters);
         return generator.generateKeyPair();

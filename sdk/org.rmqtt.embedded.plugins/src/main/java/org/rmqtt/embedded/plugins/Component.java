@@ -80,12 +80,11 @@ final class Component {
     }
 
     private void onChange(ComponentDescription.Reference reference, Change change, Service service) {
-        String method =
-                switch (change) {
-                    case REGISTERED -> reference.bind();
-                    case MODIFIED -> reference.updated();
-                    case UNREGISTERING -> reference.unbind();
-                };
+        String method = switch (change) {
+            case REGISTERED -> reference.bind();
+            case MODIFIED -> reference.updated();
+            case UNREGISTERING -> reference.unbind();
+        };
         call(method, type -> {
             if (type == ServiceReference.class) {
                 return service.getReference();

@@ -129,8 +129,7 @@ class ShippedPluginsIT {
     void rulesApplyAfterTheApplicationsAuthorizer() throws Exception {
         Authorizer own =
                 (client, action, topic, qos, retain) -> topic.equals("open/vetoed") ? Verdict.DENY : Verdict.ABSTAIN;
-        String rules =
-                """
+        String rules = """
                 disconnect_if_pub_rejected = false
                 rules = [["deny", { clientid = "c" }, "publish", ["closed/#"]], ["allow", "all"]]
                 """;
@@ -172,9 +171,7 @@ class ShippedPluginsIT {
 
     private static Rmqtt bridgedTo(Rmqtt remote, String name) {
         return Rmqtt.builder()
-                .plugin(
-                        "rmqtt-bridge-egress-mqtt",
-                        """
+                .plugin("rmqtt-bridge-egress-mqtt", """
                         [[bridges]]
                         enable = true
                         name = "%1$s"
@@ -182,8 +179,7 @@ class ShippedPluginsIT {
                         [[bridges.entries]]
                         local.topic_filter = "sensors/#"
                         remote.topic = "%1$s/${local.topic}"
-                        """
-                                .formatted(name, remote.uri()))
+                        """.formatted(name, remote.uri()))
                 .start();
     }
 
@@ -205,9 +201,7 @@ class ShippedPluginsIT {
         try (Rmqtt remote = Rmqtt.start();
                 Paho publisher = new Paho(remote, "publisher");
                 Rmqtt local = Rmqtt.builder()
-                        .plugin(
-                                "rmqtt-bridge-ingress-mqtt",
-                                """
+                        .plugin("rmqtt-bridge-ingress-mqtt", """
                                 [[bridges]]
                                 enable = true
                                 name = "in"
@@ -215,16 +209,17 @@ class ShippedPluginsIT {
                                 [[bridges.entries]]
                                 remote.topic = "commands/#"
                                 local.topic = "${remote.topic}"
-                                """
-                                        .formatted(remote.uri()))
+                                """.formatted(remote.uri()))
                         .start();
                 Paho subscriber = new Paho(local, "subscriber")) {
             subscriber.subscribe("#");
-            Await.until("the bridge has subscribed", () -> !remote.runtime()
-                    .routes(route -> true, 1)
-                    .toCompletableFuture()
-                    .get()
-                    .isEmpty());
+            Await.until(
+                    "the bridge has subscribed",
+                    () -> !remote.runtime()
+                            .routes(route -> true, 1)
+                            .toCompletableFuture()
+                            .get()
+                            .isEmpty());
             publisher.publish("commands/1", "on");
             assertThat(subscriber.next()).isEqualTo("commands/1=on");
         }

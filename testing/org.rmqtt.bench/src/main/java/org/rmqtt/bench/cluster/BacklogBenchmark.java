@@ -45,8 +45,9 @@ final class BacklogBenchmark {
     }
 
     private void subscribe() throws IOException {
-        fleet.await(() ->
-                fleet.withSocket(cluster.ports().get(0), client -> client.connect(Packets.connectPersistent(CLIENT))
+        fleet.await(() -> fleet.withSocket(
+                cluster.ports().get(0),
+                client -> client.connect(Packets.connectPersistent(CLIENT))
                         .thenCompose(connected -> client.subscribe(CLIENT))));
     }
 
@@ -119,7 +120,8 @@ final class BacklogBenchmark {
     /** Returns the nanoseconds until CONNACK. The client closes its socket on that packet, so it acknowledges nothing. */
     private long visit(BenchNode node) throws IOException {
         return fleet.await(() -> fleet.withSocket(
-                node.mqttPort, client -> Requests.timed(() -> client.connect(Packets.connectPersistent(CLIENT)))
+                node.mqttPort,
+                client -> Requests.timed(() -> client.connect(Packets.connectPersistent(CLIENT)))
                         .thenCompose(nanos -> client.isSessionPresent()
                                 ? CompletableFuture.completedFuture(nanos)
                                 : CompletableFuture.failedFuture(new IOException("the session is gone")))));
@@ -172,8 +174,8 @@ final class BacklogBenchmark {
     }
 
     private void readAll() throws IOException {
-        long nanos = fleet.awaitWithoutDeadline(
-                () -> Requests.timed(() -> fleet.withSocket(cluster.ports().get(0), client -> {
+        long nanos = fleet.awaitWithoutDeadline(() ->
+                Requests.timed(() -> fleet.withSocket(cluster.ports().get(0), client -> {
                     CompletableFuture<Device> messages =
                             client.receive(published, (topic, payload) -> check(payload.getLong()));
                     return client.connect(Packets.connectPersistent(CLIENT)).thenCompose(connected -> messages);

@@ -87,9 +87,7 @@ public final class BenchNode {
         String startups = Stream.concat(Stream.ofNullable(plugin), others.keySet().stream())
                 .map(name -> '"' + name + '"')
                 .collect(Collectors.joining(", "));
-        Files.writeString(
-                folder.resolve("config/rmqtt.toml"),
-                """
+        Files.writeString(folder.resolve("config/rmqtt.toml"), """
                 node.id = %d
                 node.loops = %d
                 listener.tcp.external.addr = "127.0.0.1:%d"
@@ -100,8 +98,7 @@ public final class BenchNode {
                 http.laddr = "127.0.0.1:%d"
                 plugins.dir = "plugins/"
                 plugins.default_startups = [%s]
-                """
-                        .formatted(id, loops, mqttPort, httpPort, startups));
+                """.formatted(id, loops, mqttPort, httpPort, startups));
     }
 
     /** Writes the plug-in's file; in one step, since a running node looks at it at any time. */

@@ -107,8 +107,9 @@ final class CommitFigures {
     }
 
     private void connectAndKeep(int count, Histogram into) throws IOException {
-        fleet.awaitWithoutDeadline(() ->
-                Requests.repeat(i -> i < count, i -> fleet.open(leader.mqttPort).thenCompose(client -> {
+        fleet.awaitWithoutDeadline(() -> Requests.repeat(
+                i -> i < count,
+                i -> fleet.open(leader.mqttPort).thenCompose(client -> {
                     connected.add(client);
                     String id = "bench-connack-%08d".formatted(next++);
                     return Requests.timed(() -> client.connect(Packets.connect(id)))

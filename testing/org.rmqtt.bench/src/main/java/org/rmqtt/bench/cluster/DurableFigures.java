@@ -85,12 +85,14 @@ final class DurableFigures {
     private static void queueOne(Fleet fleet, BenchNode node, String topic) throws IOException {
         for (int i = 0; i < CLIENTS; i++) {
             byte[] connect = Packets.connectPersistent(topic + i);
-            fleet.await(() -> fleet.withSocket(node.mqttPort, client -> client.connect(connect)
-                    .thenCompose(connected -> client.subscribe(topic))));
+            fleet.await(() -> fleet.withSocket(
+                    node.mqttPort,
+                    client -> client.connect(connect).thenCompose(connected -> client.subscribe(topic))));
         }
-        fleet.await(() -> fleet.withSocket(node.mqttPort, publisher -> publisher
-                .connect(Packets.connect(topic))
-                .thenCompose(connected -> publisher.publish(topic))));
+        fleet.await(() -> fleet.withSocket(
+                node.mqttPort,
+                publisher ->
+                        publisher.connect(Packets.connect(topic)).thenCompose(connected -> publisher.publish(topic))));
     }
 
     /** Completes with the time at which the client received a message. */

@@ -33,8 +33,8 @@ final class MillionFigures {
         BenchNode other = cluster.except(leader).get(1);
         double plain = restart(other);
         long heapBefore = other.liveHeap();
-        long nanos = fleet.awaitWithoutDeadline(
-                () -> Requests.timed(() -> Requests.repeat(i -> i < connections, i -> subscribe(owner, i))));
+        long nanos = fleet.awaitWithoutDeadline(() ->
+                Requests.timed(() -> Requests.repeat(i -> i < connections, i -> subscribe(owner, i))));
         long count = (long) connections * each;
         ClusterFigures.say("million: %d subscriptions in %.1f s", count, nanos / 1e9);
         Thread.sleep(5000);

@@ -21,8 +21,7 @@ final class NatsCluster implements RunningCluster {
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
     private static final int CONNECT_MILLIS = 5000;
     private static final int RETRY_MILLIS = 200;
-    private static final String CONFIGURATION =
-            """
+    private static final String CONFIGURATION = """
             server_name: node%d
             listen: 127.0.0.1:%d
             jetstream { store_dir: "%s", sync_interval: "%s" }
@@ -95,8 +94,10 @@ final class NatsCluster implements RunningCluster {
             fleet.awaitWithoutDeadline(() -> fleet.retry(
                     RETRY_MILLIS,
                     () -> System.nanoTime() <= deadline && processes.stream().allMatch(ChildProcess::isAlive),
-                    attempt -> fleet.withSocket(port, client -> client.timeout(CONNECT_MILLIS)
-                            .connect(Packets.connect("probe-" + port + "-" + attempt)))));
+                    attempt -> fleet.withSocket(
+                            port,
+                            client -> client.timeout(CONNECT_MILLIS)
+                                    .connect(Packets.connect("probe-" + port + "-" + attempt)))));
         } catch (IOException e) {
             throw new IOException("nats-server failed to start:\n" + Files.readString(log()), e);
         }

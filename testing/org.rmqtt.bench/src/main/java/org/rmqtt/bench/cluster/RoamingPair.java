@@ -38,11 +38,15 @@ final class RoamingPair implements AutoCloseable {
         this.fleet = fleet;
         this.ports = ports;
         this.name = "roam-" + from + "-" + to;
-        fleet.await(() -> fleet.withSocket(ports.get(to), client -> connect(client, "-to")
-                .thenCompose(connected -> client.subscribe(name + "/#"))));
+        fleet.await(() -> fleet.withSocket(
+                ports.get(to),
+                client -> connect(client, "-to").thenCompose(connected -> client.subscribe(name + "/#"))));
         fleet.execute(() -> roam(to, () -> true, this::receive));
-        publishing = fleet.start(() -> roam(from, this::hasMessage, client -> connect(client, "-from")
-                .thenCompose(connected -> Requests.repeat(i -> hasMessage(), i -> publish(client)))));
+        publishing = fleet.start(() -> roam(
+                from,
+                this::hasMessage,
+                client -> connect(client, "-from")
+                        .thenCompose(connected -> Requests.repeat(i -> hasMessage(), i -> publish(client)))));
     }
 
     private <T> CompletableFuture<T> roam(

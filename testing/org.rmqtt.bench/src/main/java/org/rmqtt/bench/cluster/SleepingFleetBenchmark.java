@@ -75,12 +75,14 @@ final class SleepingFleetBenchmark {
     private CompletableFuture<Void> visit(BenchNode node, long first, long count) {
         List<Device> clients = new ArrayList<>();
         List<CompletableFuture<Device>> subscriptions = new ArrayList<>();
-        return Requests.repeat(i -> i < count, i -> fleet.open(node.mqttPort).thenAccept(client -> {
-                    String id = device(node, first + i);
-                    clients.add(client);
-                    subscriptions.add(client.connect(Packets.connectPersistent(id))
-                            .thenCompose(connected -> client.subscribe(id)));
-                }))
+        return Requests.repeat(
+                        i -> i < count,
+                        i -> fleet.open(node.mqttPort).thenAccept(client -> {
+                            String id = device(node, first + i);
+                            clients.add(client);
+                            subscriptions.add(client.connect(Packets.connectPersistent(id))
+                                    .thenCompose(connected -> client.subscribe(id)));
+                        }))
                 .thenCompose(opened -> CompletableFuture.allOf(subscriptions.toArray(CompletableFuture<?>[]::new)))
                 .whenComplete((subscribed, failure) -> clients.forEach(Device::abort));
     }

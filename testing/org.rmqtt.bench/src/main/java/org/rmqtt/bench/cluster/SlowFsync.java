@@ -8,8 +8,7 @@ import org.rmqtt.test.support.process.Commands;
 
 /** Builds a library for {@code LD_PRELOAD} that prolongs each fsync. Needs Linux and a C compiler. */
 final class SlowFsync {
-    private static final String SOURCE =
-            """
+    private static final String SOURCE = """
             #include <sys/syscall.h>
             #include <unistd.h>
             int fsync(int fd) { usleep(MICROS); return syscall(SYS_fsync, fd); }

@@ -58,8 +58,11 @@ final class SubscribeLoad {
 
     /** A client that fails is reported, and the others continue. */
     private CompletableFuture<Void> run(Device client, int number, LongAdder done, AtomicBoolean stop) {
-        return Requests.pipeline(window, i -> !stop.get(), i -> client.subscribe("bench/subscribe/" + number + "/" + i)
-                        .thenRun(done::increment))
+        return Requests.pipeline(
+                        window,
+                        i -> !stop.get(),
+                        i -> client.subscribe("bench/subscribe/" + number + "/" + i)
+                                .thenRun(done::increment))
                 .exceptionally(failure -> {
                     System.err.println("subscribe: client " + number + " failed: " + Requests.cause(failure));
                     return null;

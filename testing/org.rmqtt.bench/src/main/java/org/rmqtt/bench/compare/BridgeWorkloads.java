@@ -63,17 +63,14 @@ final class BridgeWorkloads {
             return Map.of();
         }
         Path folder = Files.createTempDirectory(broker.broker().folder(), "kafka");
-        Files.writeString(
-                folder.resolve("kafka.properties"),
-                """
+        Files.writeString(folder.resolve("kafka.properties"), """
 process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@127.0.0.1:%2$d
 listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
 controller.listener.names=CONTROLLER
 log.dirs=data
-"""
-                        .formatted(FAR_PORT, FAR_PORT + 1));
+""".formatted(FAR_PORT, FAR_PORT + 1));
         String java = Commands.jdkTool("java");
         ProcessBuilder format = new ProcessBuilder(java, "-cp", jars + "/*", "kafka.tools.StorageTool", "format");
         format.command().addAll(List.of("-t", "AAAAAAAAAAAAAAAAAAAAAQ", "-c", "kafka.properties"));
@@ -177,17 +174,14 @@ log.dirs=data
     private static void begin(
             BrokerUnderTest.Running broker, String kind, String serverKey, DurableLoad load, String state)
             throws IOException {
-        Files.writeString(
-                file(broker, kind),
-                """
+        Files.writeString(file(broker, kind), """
 [[bridges]]
 enable = true
 %s = '127.0.0.1:%d'
 reconnect_interval = '1s'
 queue.max_messages = 20_000_000
 entries = [{local.topic_filter = '%s', remote.topic = 'bench'}]
-"""
-                        .formatted(serverKey, FAR_PORT, load.filter()));
+""".formatted(serverKey, FAR_PORT, load.filter()));
         await(broker, "GET", "/bridges", answer -> answer.contains('"' + state + '"'));
         await(broker, "GET", "/subscriptions", answer -> answer.contains(load.filter()));
     }

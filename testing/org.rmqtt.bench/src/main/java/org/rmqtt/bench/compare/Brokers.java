@@ -139,26 +139,21 @@ final class Brokers {
                 listener.tcp.external.max_packet_size = "16MB"
                 http.laddr = "127.0.0.1:%d"
                 plugins.default_startups = %s
-                """
-                                .formatted(
+                """.formatted(
                                         port,
                                         port + HTTP_PORTS,
                                         plugins.keySet().stream()
                                                 .map(plugin -> '"' + plugin + '"')
                                                 .toList())
-                        + listeners(
-                                name,
-                                kind ->
-                                        """
+                        + listeners(name, kind -> """
                 listener.tls.%s = {addr = "127.0.0.1:%d", allow_anonymous = true, max_inflight = 64, message_expiry_interval = "0", \
                 cert = '%s', key = '%s', cross_certificate = %b}
-                """
-                                                .formatted(
-                                                        kind.name().toLowerCase(Locale.ROOT),
-                                                        kind.port(port),
-                                                        tls.certificate(kind),
-                                                        tls.key(kind),
-                                                        kind.wantsClient)));
+                """.formatted(
+                                        kind.name().toLowerCase(Locale.ROOT),
+                                        kind.port(port),
+                                        tls.certificate(kind),
+                                        tls.key(kind),
+                                        kind.wantsClient)));
         if (name.equals("rmqtt-transports")) {
             tls.make();
             Files.writeString(file, TransportWorkload.listeners(port, tls), StandardOpenOption.APPEND);
@@ -200,23 +195,15 @@ final class Brokers {
                 user %s
                 persistence %b
                 persistence_location %s/
-                """
-                                .formatted(port, System.getProperty("user.name"), name.endsWith("-disk"), folder)
-                        + listeners(
-                                name,
-                                kind ->
-                                        """
+                """.formatted(port, System.getProperty("user.name"), name.endsWith("-disk"), folder)
+                        + listeners(name, kind -> """
                 listener %d 127.0.0.1
                 certfile %s
                 keyfile %s
                 cafile %2$s
                 require_certificate %b
-                """
-                                                .formatted(
-                                                        kind.port(port),
-                                                        tls.certificate(kind),
-                                                        tls.key(kind),
-                                                        kind.wantsClient)));
+                """.formatted(
+                                        kind.port(port), tls.certificate(kind), tls.key(kind), kind.wantsClient)));
         return new BrokerUnderTest(
                 name, List.of(MOSQUITTO.toString(), "-c", file.toString()), Map.of(), port, folder, null);
     }
@@ -241,8 +228,7 @@ final class Brokers {
                server = '127.0.0.1:%d'
                reconnect_interval = '1s'
                entries = [{local.topic_filter = 'bench/bridged/#', remote.topic = 'far'}]
-               """
-                .formatted(port);
+               """.formatted(port);
     }
 
     /** Rules that begin like the topics of the load, and touch none. */

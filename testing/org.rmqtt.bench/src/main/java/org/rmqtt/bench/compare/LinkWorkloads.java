@@ -253,13 +253,11 @@ final class LinkWorkloads {
         Path directory = Files.createTempDirectory(same.folder(), "far");
         Files.writeString(Files.createDirectory(directory.resolve("plugins")).resolve(LINK + ".toml"), links);
         Path file = Files.writeString(
-                directory.resolve("rmqtt.toml"),
-                """
+                directory.resolve("rmqtt.toml"), """
                 http.laddr = '127.0.0.1:%d'
                 listener.tcp.external = {addr = '127.0.0.1:%d', allow_anonymous = true, max_inflight = 256, max_mqueue_len = 100_000}
                 plugins.default_startups = ['rmqtt-link']
-                """
-                        .formatted(FAR_PORT + Brokers.HTTP_PORTS, FAR_PORT));
+                """.formatted(FAR_PORT + Brokers.HTTP_PORTS, FAR_PORT));
         List<String> command = List.of(
                 same.command().get(0),
                 "-f",

@@ -17,16 +17,14 @@ final class QueueWorkloads {
     static final Map<String, String> PLUGINS = Map.of(
             "rmqtt-queue",
             Stream.of("clean", "persistent", "hung", "backlog")
-                    .map(name ->
-                            """
+                    .map(name -> """
                             [[queues]]
                             name = "%s"
                             topic_filter = "%s/#"
                             ack_timeout = "1h"
                             max_deliveries = 100
                             max_size = "10GB"
-                            """
-                                    .formatted(name, name))
+                            """.formatted(name, name))
                     .collect(Collectors.joining()));
 
     private static final int WORKERS = 10;

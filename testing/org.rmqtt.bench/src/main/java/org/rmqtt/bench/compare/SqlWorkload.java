@@ -59,9 +59,7 @@ final class SqlWorkload {
         startServer();
         query(
                 "CREATE TABLE readings (at timestamptz, device text, value double precision); CREATE INDEX ON readings (at)");
-        Files.writeString(
-                BridgeWorkloads.file(broker, "sql"),
-                """
+        Files.writeString(BridgeWorkloads.file(broker, "sql"), """
         [[bridges]]
         enable = true
         url = 'jdbc:postgresql://127.0.0.1:%d/postgres'
@@ -73,8 +71,7 @@ final class SqlWorkload {
         local.when = 'payload.value > 30'
         remote.table = 'readings'
         remote.columns = {at = 'timestamp', device = 'levels[1]', value = 'payload.value'}
-        """
-                        .formatted(PORT));
+        """.formatted(PORT));
         BridgeWorkloads.await(broker, "GET", "/subscriptions", answer -> answer.contains("plant/+/temp"));
         for (int i = 0; i < PUBLISHERS; i++) {
             Socket socket =

@@ -22,8 +22,7 @@ final class TransportWorkload {
         return """
                 listener.ws.bench = {addr = "127.0.0.1:%d", %s}
                 listener.quic.bench = {addr = "127.0.0.1:%3$d", %2$s, cert = '%4$s', key = '%5$s'}
-                """
-                .formatted(
+                """.formatted(
                         port(tcpPort, Tunnel.Protocol.WEBSOCKET),
                         "allow_anonymous = true, max_inflight = 64, max_mqueue_len = 100_000, message_expiry_interval = '0'",
                         port(tcpPort, Tunnel.Protocol.QUIC),

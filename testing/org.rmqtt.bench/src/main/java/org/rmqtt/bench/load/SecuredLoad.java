@@ -52,11 +52,14 @@ public final class SecuredLoad implements AutoCloseable {
     public void connect(List<InetSocketAddress> nodes) throws IOException {
         long start = System.nanoTime();
         List<CompletableFuture<Device>> statuses = new ArrayList<>();
-        fleet.awaitWithoutDeadline(() -> Requests.pipeline(CONNECT_WINDOW, i -> i < devices.length, i -> fleet.retry(
-                        RETRY_MILLIS,
-                        () -> System.nanoTime() - start < DEADLINE_NANOS,
-                        attempt -> logIn((int) i, nodes.get((int) i % nodes.size())))
-                .thenRun(() -> statuses.add(announce((int) i)))));
+        fleet.awaitWithoutDeadline(() -> Requests.pipeline(
+                CONNECT_WINDOW,
+                i -> i < devices.length,
+                i -> fleet.retry(
+                                RETRY_MILLIS,
+                                () -> System.nanoTime() - start < DEADLINE_NANOS,
+                                attempt -> logIn((int) i, nodes.get((int) i % nodes.size())))
+                        .thenRun(() -> statuses.add(announce((int) i)))));
         fleet.awaitWithoutDeadline(() -> CompletableFuture.allOf(statuses.toArray(CompletableFuture<?>[]::new)));
     }
 

@@ -50,8 +50,7 @@ final class BrokerSetup {
                 listener.tls.external.addr = "127.0.0.1:%d"
                 listener.tls.external.cert = '%s'
                 listener.tls.external.key = '%s'
-                """
-                                .formatted(
+                """.formatted(
                                         node.id,
                                         node.httpPort,
                                         node.mqttPort,
@@ -66,9 +65,7 @@ final class BrokerSetup {
     /** Uses the queue limits that this broker ships with. */
     void launchMosquitto(BenchNode node) throws IOException {
         Files.write(config(node).resolve("passwd"), passwords);
-        Files.writeString(
-                config(node).resolve("mosquitto.conf"),
-                """
+        Files.writeString(config(node).resolve("mosquitto.conf"), """
                 user %s
                 allow_anonymous true
                 password_file config/passwd
@@ -80,13 +77,8 @@ final class BrokerSetup {
                 listener %d 127.0.0.1
                 certfile %s
                 keyfile %s
-                """
-                        .formatted(
-                                System.getProperty("user.name"),
-                                node.mqttPort,
-                                node.tlsPort,
-                                settings.certificate(),
-                                settings.key()));
+                """.formatted(
+                System.getProperty("user.name"), node.mqttPort, node.tlsPort, settings.certificate(), settings.key()));
         node.launch(new ProcessBuilder(MOSQUITTO.toString(), "-c", "config/mosquitto.conf"));
     }
 

@@ -26,11 +26,14 @@ final class ConnectTrouble {
         return times(30, i -> {
             String topic = scenario.id(i);
             byte[] connect = i % 2 == 0 ? Packets.connect(topic) : scenario.persistent(i);
-            scenario.fleet.reconnectForever(scenario.testbed.node(i).mqttPort, 0, device -> device.connect(connect)
-                    .thenCompose(done -> device.subscribe(1, List.of(topic)))
-                    .thenCompose(done -> device.publish(scenario.id(i + 1), false, new byte[64]))
-                    .thenCompose(done -> device.unsubscribe(topic))
-                    .whenComplete((done, failure) -> device.abort()));
+            scenario.fleet.reconnectForever(
+                    scenario.testbed.node(i).mqttPort,
+                    0,
+                    device -> device.connect(connect)
+                            .thenCompose(done -> device.subscribe(1, List.of(topic)))
+                            .thenCompose(done -> device.publish(scenario.id(i + 1), false, new byte[64]))
+                            .thenCompose(done -> device.unsubscribe(topic))
+                            .whenComplete((done, failure) -> device.abort()));
         });
     }
 
@@ -52,9 +55,11 @@ final class ConnectTrouble {
 
     /** The clients do not retry, so all are admitted only if the broker lets them wait. */
     static Runnable storm(Scenario scenario) {
-        return times(STORM_CLIENTS, i -> scenario.fleet
-                .connect(scenario.port(), Packets.connect(scenario.id(i)))
-                .thenRun(scenario::count));
+        return times(
+                STORM_CLIENTS,
+                i -> scenario.fleet
+                        .connect(scenario.port(), Packets.connect(scenario.id(i)))
+                        .thenRun(scenario::count));
     }
 
     /** Devices that do not trust the certificate: they hang up when the server has answered, and retry. */

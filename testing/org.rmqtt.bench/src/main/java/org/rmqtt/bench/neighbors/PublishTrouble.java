@@ -73,8 +73,9 @@ final class PublishTrouble {
     /** At most 1 GB, so that a long run does not fill the disk. */
     static Runnable offlineFlood(Scenario scenario) throws IOException {
         Fleet fleet = scenario.fleet;
-        List<Device> subscribers =
-                fleet.awaitAll(20, i -> fleet.connect(scenario.testbed.node(i).mqttPort, scenario.persistent(i))
+        List<Device> subscribers = fleet.awaitAll(
+                20,
+                i -> fleet.connect(scenario.testbed.node(i).mqttPort, scenario.persistent(i))
                         .thenCompose(device -> device.subscribe(1, List.of("camera"))));
         fleet.execute(() -> subscribers.forEach(Device::disconnect));
         byte[] payload = new byte[100_000];

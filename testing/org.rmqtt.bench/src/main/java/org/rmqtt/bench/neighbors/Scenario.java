@@ -47,7 +47,8 @@ final class Scenario {
     /** Connects subscribers with clean sessions to a node. */
     List<Device> subscribers(int count, int node, int qos, String filter) throws IOException {
         return fleet.awaitAll(
-                count, i -> fleet.connect(testbed.node(node).mqttPort, Packets.connect(name + "-subscriber-" + i))
+                count,
+                i -> fleet.connect(testbed.node(node).mqttPort, Packets.connect(name + "-subscriber-" + i))
                         .thenCompose(device -> device.subscribe(qos, List.of(filter))));
     }
 

@@ -92,9 +92,11 @@ final class SubscribeTrouble {
 
     /** Every combination of {@code a} and {@code +}. */
     private static List<String> overlapping() {
-        return filters(1 << OVERLAP_LEVELS, bits -> IntStream.range(0, OVERLAP_LEVELS)
-                .mapToObj(level -> ((bits >> level) & 1) == 0 ? "a" : "+")
-                .collect(Collectors.joining("/", "deep/", "/+")));
+        return filters(
+                1 << OVERLAP_LEVELS,
+                bits -> IntStream.range(0, OVERLAP_LEVELS)
+                        .mapToObj(level -> ((bits >> level) & 1) == 0 ? "a" : "+")
+                        .collect(Collectors.joining("/", "deep/", "/+")));
     }
 
     private static List<String> filters(int count, IntFunction<String> filter) {

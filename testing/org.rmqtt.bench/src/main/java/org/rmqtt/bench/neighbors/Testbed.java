@@ -90,24 +90,26 @@ final class Testbed implements AutoCloseable {
         try (Fleet fleet = new Fleet(HOST)) {
             int publishers = 20;
             int each = RETAINED_MESSAGES / publishers;
-            fleet.awaitAll(publishers, i -> fleet.connect(node(0).mqttPort, Packets.connect("filler" + i))
-                    .thenCompose(device -> {
-                        CompletableFuture<Device> stored = new CompletableFuture<>();
-                        AtomicInteger acknowledged = new AtomicInteger();
-                        device.onPacket(Packets.PUBACK, () -> {
-                            if (acknowledged.incrementAndGet() == each) {
-                                stored.complete(device);
-                            }
-                        });
-                        device.send(Packets.series(
-                                each,
-                                id -> Packets.publish(
-                                        id,
-                                        Packets.QOS_1 | Packets.RETAIN,
-                                        "site/" + (i * each + id) + "/state",
-                                        new byte[2])));
-                        return stored;
-                    }));
+            fleet.awaitAll(
+                    publishers,
+                    i -> fleet.connect(node(0).mqttPort, Packets.connect("filler" + i))
+                            .thenCompose(device -> {
+                                CompletableFuture<Device> stored = new CompletableFuture<>();
+                                AtomicInteger acknowledged = new AtomicInteger();
+                                device.onPacket(Packets.PUBACK, () -> {
+                                    if (acknowledged.incrementAndGet() == each) {
+                                        stored.complete(device);
+                                    }
+                                });
+                                device.send(Packets.series(
+                                        each,
+                                        id -> Packets.publish(
+                                                id,
+                                                Packets.QOS_1 | Packets.RETAIN,
+                                                "site/" + (i * each + id) + "/state",
+                                                new byte[2])));
+                                return stored;
+                            }));
         }
         hasRetainedMessages = true;
     }

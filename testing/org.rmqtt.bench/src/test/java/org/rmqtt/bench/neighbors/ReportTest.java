@@ -71,8 +71,7 @@ class ReportTest {
 
     @Test
     void reportsTheHealthOfTheNodes() {
-        String log =
-                """
+        String log = """
                 GC(7) Pause Young (Allocation Failure) 140M->21M(491M) 31.402ms
                 GC(8) Concurrent Mark Cycle 900.100ms
                 WARN Liveness Node 3 is declared down: no Raft contact for 5012 ms
@@ -92,9 +91,7 @@ class ReportTest {
         sample(waits, Operation.PUBACK, 5000);
         report.add(Topology.MOSQUITTO, measurement(1000), quiet);
 
-        assertThat(report.summary())
-                .isEqualTo(
-                        """
+        assertThat(report.summary()).isEqualTo("""
                 | p99 / longest wait, ms | 1 node | Mosquitto |
                 |---|---|---|
                 | `connect-storm` | 198 / 200 | 199 / 5,000 (missed) |

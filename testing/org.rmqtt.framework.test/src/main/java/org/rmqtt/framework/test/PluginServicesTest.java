@@ -236,14 +236,13 @@ class PluginServicesTest {
     void enhancedAuthenticationExchangesChallengesAndReauthenticates() throws Exception {
         EnhancedAuthenticator authenticator = client -> data -> {
             String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
-            EnhancedAuthenticator.Step step =
-                    switch (text) {
-                        case "hello" ->
-                            new EnhancedAuthenticator.Step(
-                                    ReasonCode.CONTINUE_AUTHENTICATION, "riddle".getBytes(StandardCharsets.UTF_8));
-                        case "answer" -> new EnhancedAuthenticator.Step(ReasonCode.SUCCESS, null);
-                        default -> new EnhancedAuthenticator.Step(ReasonCode.NOT_AUTHORIZED, null);
-                    };
+            EnhancedAuthenticator.Step step = switch (text) {
+                case "hello" ->
+                    new EnhancedAuthenticator.Step(
+                            ReasonCode.CONTINUE_AUTHENTICATION, "riddle".getBytes(StandardCharsets.UTF_8));
+                case "answer" -> new EnhancedAuthenticator.Step(ReasonCode.SUCCESS, null);
+                default -> new EnhancedAuthenticator.Step(ReasonCode.NOT_AUTHORIZED, null);
+            };
             return CompletableFuture.completedFuture(step);
         };
         ServiceRegistration<EnhancedAuthenticator> registration =
@@ -358,10 +357,12 @@ class PluginServicesTest {
     void theRuntimeShowsClientsAndKicksThem() throws Exception {
         try (Wire wire = connected("visible")) {
             assertEquals(1, wire.subscribe("visible/#"));
-            ClientView view = Framework.with(BrokerRuntime.class, runtime -> runtime.client("visible")
-                    .toCompletableFuture()
-                    .join()
-                    .orElseThrow());
+            ClientView view = Framework.with(
+                    BrokerRuntime.class,
+                    runtime -> runtime.client("visible")
+                            .toCompletableFuture()
+                            .join()
+                            .orElseThrow());
             assertTrue(view.connected());
             assertEquals(1, view.subscriptions());
             Boolean kicked = Framework.with(

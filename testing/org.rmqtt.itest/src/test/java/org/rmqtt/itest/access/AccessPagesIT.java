@@ -27,8 +27,7 @@ class AccessPagesIT {
     private static final Gson GSON = new Gson();
 
     /** The encoding, a file with ~ for its line ends, and its users or a part of its error. */
-    private static final String CSV_FILES =
-            """
+    private static final String CSV_FILES = """
             UTF-8        | \uFEFFusername,password~jörg,a;b~~ada , "x,""y "~ | jörg=a;b ada=x,"y .
             UTF-16LE     | \uFEFFjörg\ta,b~ada\t€ | jörg=a,b ada=€.
             UTF-16       | sep=;~ada;a,b | ada=a,b.

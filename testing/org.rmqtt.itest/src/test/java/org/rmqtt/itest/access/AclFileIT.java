@@ -22,8 +22,7 @@ import org.rmqtt.test.support.process.ChildProcess;
 /** Mosquitto's {@code acl_file}, beside mosquitto itself. */
 @Tag("long")
 class AclFileIT {
-    private static final String RULES =
-            """
+    private static final String RULES = """
         # anonymous clients
         topic read public/#
 

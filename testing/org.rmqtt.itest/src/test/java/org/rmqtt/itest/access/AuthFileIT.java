@@ -26,11 +26,7 @@ class AuthFileIT {
     @Test
     void everyKindOfHashWorksAndEditsActOnWhoIsConnected() throws Exception {
         Path config = directory.resolve("config");
-        Tools.run(
-                config,
-                "sh",
-                "-ec",
-                """
+        Tools.run(config, "sh", "-ec", """
    secret=$(printf 'p\\303\\244ss w:rd')
    mosquitto_passwd -c -b passwd pbkdf2 "$secret"
    mosquitto_passwd -H sha512 -b passwd sha512 "$secret"

@@ -65,10 +65,7 @@ class AuthHttpIT {
     }
 
     private void settings(String... more) throws IOException {
-        broker.secure(
-                "rmqtt-auth-http",
-                String.join("\n", more)
-                        + """
+        broker.secure("rmqtt-auth-http", String.join("\n", more) + """
 
    http_headers.User-Agent = "RMQTT/0.15.0"
    http_headers.Connection = "keep-alive"
@@ -78,8 +75,7 @@ class AuthHttpIT {
    http_auth_req.params = { clientid = "%c", username = "%u", password = "%P", from = "%a/%r%t" }
    http_acl_req.url = "URL/mqtt/acl"
    http_acl_req.params = { access = "%A", topic = "%t" }
-   """
-                                .replace("URL", server.url()));
+   """.replace("URL", server.url()));
     }
 
     @ParameterizedTest

@@ -27,8 +27,7 @@ import org.rmqtt.test.support.process.ChildProcess;
 @Tag("long")
 class AuthLdapIT {
     private static final String PLUGIN = "rmqtt-auth-ldap";
-    private static final String SERVER =
-            """
+    private static final String SERVER = """
         include /etc/ldap/schema/core.schema
         include /etc/ldap/schema/cosine.schema
         include /etc/ldap/schema/inetorgperson.schema
@@ -43,8 +42,7 @@ class AuthLdapIT {
         access to attrs=userPassword by * auth
         access to * by users read by * auth
         """;
-    private static final String ENTRIES =
-            """
+    private static final String ENTRIES = """
         dn: dc=plant
         objectClass: domain
 

@@ -30,8 +30,7 @@ import org.rmqtt.test.support.process.ChildProcess;
 @Tag("long")
 class AuthSqlIT {
     private static final String PLUGIN = "rmqtt-auth-sql";
-    private static final String SCHEMA =
-            """
+    private static final String SCHEMA = """
         CREATE TABLE users (username varchar(50), password_hash varchar(200), is_superuser boolean, tenant varchar(50));
         INSERT INTO users VALUES ('ada', '%1$s', false, 'acme'), ('root', '%1$s', true, null), ('plain', 'right', false, null),
             ('deleted', '%1$s', false, null), ('changed', '%1$s', false, null);
@@ -94,8 +93,10 @@ class AuthSqlIT {
                 .closedBy("QUIT")
                 .start()) {
             String url = "postgresql://rmqtt:db-secret@127.0.0.1:" + port + "/postgres";
-            until("it accepts queries", () -> Tools.run(data, "sh", "-c", "psql -c 'select 42' " + url + " || true")
-                    .contains("(1 row)"));
+            until(
+                    "it accepts queries",
+                    () -> Tools.run(data, "sh", "-c", "psql -c 'select 42' " + url + " || true")
+                            .contains("(1 row)"));
             Tools.run(data, "psql", "-v", "ON_ERROR_STOP=1", "-f", schema().toString(), url);
             authenticates(
                     server,
@@ -146,8 +147,7 @@ class AuthSqlIT {
     }
 
     private void authenticates(ChildProcess server, String url, Administrator database) throws Exception {
-        String settings =
-                """
+        String settings = """
         url = "%s"
         username = "rmqtt"
         password = "db-secret"
@@ -156,8 +156,7 @@ class AuthSqlIT {
         disconnect_if_pub_rejected = false
         auth_query = "SELECT * FROM users WHERE username = ${username}"
         acl_query = "SELECT permission, action, topic FROM acl WHERE username = '${username}' ORDER BY position"
-        """
-                        .formatted(url);
+        """.formatted(url);
         try (BrokerProcess broker = Logins.brokerWith(directory, "sql", settings)
                 .plugin("rmqtt-acl", "rules = [['allow', 'all', 'pubsub', ['${attr.tenant}/#']]]")
                 .plugin("rmqtt-http-api", "")

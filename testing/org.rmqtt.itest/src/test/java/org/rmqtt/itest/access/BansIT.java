@@ -31,8 +31,7 @@ class BansIT {
 
     @Test
     void flappingBansBeforeAuthenticationAndClosesNoConnection() throws Exception {
-        String rules =
-                """
+        String rules = """
                 notify_on_every_refusal = true
                 allow_clientids = ['the monitor']
                 [by_clientid]

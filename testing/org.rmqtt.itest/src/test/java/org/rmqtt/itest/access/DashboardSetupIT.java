@@ -304,17 +304,14 @@ class DashboardSetupIT {
 
     @Test
     void aNodeIsNamedByItsHostOrElseByItsAddress() throws Exception {
-        assertThat(browser.evaluate(
-                                """
+        assertThat(browser.evaluate("""
         import('/dashboard/nodes.js').then(nodes => {
           nodes.setHosts([
             {node_id: 100000001, host_name: 'alpha', address: '10.0.0.1:5363'},
             {node_id: 100000002, host_name: 'twin', address: '10.0.0.2:5363'},
             {node_id: 100000003, host_name: 'twin', address: '10.0.0.3:5363'}]);
           return nodes.withNodeNames('node 100000001, node 100000002, node 100000009');
-        })""")
-                        .getAsString())
-                .isEqualTo("node alpha, node 10.0.0.2, node 100000009");
+        })""").getAsString()).isEqualTo("node alpha, node 10.0.0.2, node 100000009");
     }
 
     @Test
@@ -433,11 +430,7 @@ class DashboardSetupIT {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {"2":1.10,"1":[],"a":["x, {\\\\\\"y"]} | false | {~  "2": 1.10,~  "1": [],~  "a": [~    "x, {\\\\\\"y"~  ]~}
                     {"a":1,"b":"cut, he | true | {~  "a": 1,~  "b": "cut, he
                     {"a":1,"b":"cut, he | false | {"a":1,"b":"cut, he
@@ -452,8 +445,7 @@ class DashboardSetupIT {
 
     @Test
     void theHistoryOfTopicsIsBoundedInCountAndBytes() throws Exception {
-        String script =
-                """
+        String script = """
                 import('/dashboard/live-topics.js').then(async ({LiveTopics}) => {
                   const original = fetch;
                   const history = async (topics, payload) => {
@@ -491,11 +483,7 @@ class DashboardSetupIT {
 
     /** The last column has the numbers of the rules that shadow the last rule. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     ['allow', 'all']; ['deny', {user = 'a'}, 'publish', ['x']] | 1
                     ['deny', 'all']; ['allow', 'all'] | 1
                     ['deny', 'all']; ['deny', 'all', 'connect'] |
@@ -527,13 +515,10 @@ class DashboardSetupIT {
     }
 
     private static String translated(String text) throws Exception {
-        return browser.evaluate(
-                        """
+        return browser.evaluate("""
                         import('/dashboard/matcher.js').then(({matcher}) => matcher(
                             {'Node {0} failed: {1}': '{1} @{0}', 'Node {0} failed: disk full': 'DISK @{0}', 'timed out': 'LATE', 'down': 'DOWN'},
-                            (text, values) => text.replace(/\\{(\\d)}/g, (all, place) => values[place]))(%s))"""
-                                .formatted(GSON.toJson(text)))
-                .getAsString();
+                            (text, values) => text.replace(/\\{(\\d)}/g, (all, place) => values[place]))(%s))""".formatted(GSON.toJson(text))).getAsString();
     }
 
     @Test

@@ -282,14 +282,12 @@ class FailClosedIT {
             out.putNextEntry(new JarEntry(entry));
             in.transferTo(out);
             out.putNextEntry(new JarEntry("guard.xml"));
-            out.write(
-                    """
+            out.write("""
         <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="guard">
           <implementation class="%s"/>
           <service><provide interface="%s"/></service>
-        </scr:component>"""
-                            .formatted(BrokenAuthorizer.class.getName(), Authorizer.class.getName())
-                            .getBytes(StandardCharsets.UTF_8));
+        </scr:component>""".formatted(BrokenAuthorizer.class.getName(), Authorizer.class.getName())
+                    .getBytes(StandardCharsets.UTF_8));
         }
     }
 

@@ -80,8 +80,9 @@ class LinkRevocationIT {
 
             for (int node = 1; node <= 3; node++) {
                 Path file = directory.resolve("node" + node + "/config/plugins/rmqtt-link.toml");
-                Await.until(file + " has no removed grant", () -> !Files.readString(file)
-                        .contains("plant"));
+                Await.until(
+                        file + " has no removed grant",
+                        () -> !Files.readString(file).contains("plant"));
                 assertThat(file).content().contains("shop", "mill");
             }
         }

@@ -226,8 +226,9 @@ class SharedConfigIT {
                     .click("//dialog//option[.='All nodes']")
                     .click("//summary[.='Advanced']")
                     .type("//input[@name='max_inflight']", "33" + Browser.ENTER);
-            api(1).await("/nodes/3/listeners/tcp.external", answer -> answer.text()
-                    .contains("\"max_inflight\":33"));
+            api(1).await(
+                            "/nodes/3/listeners/tcp.external",
+                            answer -> answer.text().contains("\"max_inflight\":33"));
         }
     }
 

@@ -25,8 +25,7 @@ import org.rmqtt.itest.fixture.Props;
 class TenantTopologiesIT {
     private static final String TENANTS = "rmqtt-tenants";
     private static final String BY_USER_NAME = "username_separator = '@'";
-    private static final String RULES =
-            """
+    private static final String RULES = """
             rules = [
                 ["allow", { user = "u@acme", password = "pw" }, "connect"],
                 ["allow", { user = "u@globex", password = "pw" }, "connect"],
@@ -94,10 +93,7 @@ class TenantTopologiesIT {
             try (BrokerProcess near = BrokerProcess.in(directory.resolve("near"))
                             .plugin(TENANTS, BY_USER_NAME)
                             .plugin("rmqtt-acl", RULES)
-                            .plugin(
-                                    "rmqtt-bridge-egress-mqtt",
-                                    bridge
-                                            + """
+                            .plugin("rmqtt-bridge-egress-mqtt", bridge + """
                                             [[bridges.entries]]
                                             local.topic_filter = "#"
                                             remote.topic = "out/all"
@@ -105,10 +101,7 @@ class TenantTopologiesIT {
                                             local.topic_filter = "$tenant/acme/up"
                                             remote.topic = "out/acme"
                                             """)
-                            .plugin(
-                                    "rmqtt-bridge-ingress-mqtt",
-                                    bridge
-                                            + """
+                            .plugin("rmqtt-bridge-ingress-mqtt", bridge + """
                                             [[bridges.entries]]
                                             remote.topic = "in"
                                             local.topic = "$tenant/acme/down"

@@ -109,9 +109,7 @@ class TenantsIT {
                 .key("listener.tcp.external.max_topic_levels", "8")
                 .key("listener.tcp.plant.addr", "'127.0.0.1:" + listenerPort + "'")
                 .key("listener.tcp.plant.allow_anonymous", "true")
-                .plugin(
-                        PLUGIN,
-                        """
+                .plugin(PLUGIN, """
                         attribute = "tenant"
                         username_separator = "@"
                         allow_without_tenant = true
@@ -132,9 +130,7 @@ class TenantsIT {
                         name = "slow"
                         max_publishes_per_second = 1
                         """)
-                .plugin(
-                        "rmqtt-acl",
-                        """
+                .plugin("rmqtt-acl", """
                         disconnect_if_pub_rejected = false
                         rules = [
                             ["allow", { user = "ada@plant", password = "pw" }, "connect"],
@@ -145,9 +141,7 @@ class TenantsIT {
                             ["deny", { clientid = "absent" }, "subscribe", ["in/denied"]],
                             ["allow", "all"],
                         ]""")
-                .plugin(
-                        "rmqtt-topic-rewrite",
-                        """
+                .plugin("rmqtt-topic-rewrite", """
                         rules = [
                             { action = "all", source_topic_filter = "old/#", dest_topic = "new/$1", regex = "^old/(.+)$" },
                             { action = "all", source_topic_filter = "raw/#", dest_topic = "$1", regex = "^raw/(.+)$" },
@@ -156,9 +150,7 @@ class TenantsIT {
                 .plugin("rmqtt-p2p-messaging", "mode = 'both'")
                 .plugin("rmqtt-sys-topic", "")
                 .plugin("rmqtt-sparkplug", "")
-                .plugin(
-                        "rmqtt-republish",
-                        """
+                .plugin("rmqtt-republish", """
                         [[bridges]]
                         enable = true
                         dead_letter_topic = "dead"
@@ -174,9 +166,7 @@ class TenantsIT {
                 .plugin(INGRESS, "")
                 .start();
         // the broker is its own remote system
-        broker.plugin(
-                INGRESS,
-                """
+        broker.plugin(INGRESS, """
                 [[bridges]]
                 enable = true
                 name = "tenants"
@@ -193,10 +183,12 @@ class TenantsIT {
                 server = "127.0.0.1:%1$d"
                 dead_letter_topic = "dead"
                 topics = ['# in 1 "" plain/']
-                """
-                        .formatted(broker.port()));
-        new Api(broker).await("/subscriptions", answer -> Stream.of("+/in/#", "plain/#", "/copy/#", "NBIRTH")
-                .allMatch(answer.text()::contains));
+                """.formatted(broker.port()));
+        new Api(broker)
+                .await(
+                        "/subscriptions",
+                        answer -> Stream.of("+/in/#", "plain/#", "/copy/#", "NBIRTH")
+                                .allMatch(answer.text()::contains));
     }
 
     @AfterAll

@@ -35,8 +35,12 @@ class AcmeIT {
                 node.launch();
                 node.awaitStart();
                 Peer witness = node.login("witness", InitNode.password(printed), localRoot);
-                node.api(localRoot).await("/alarms", answer -> answer.text()
-                        .matches("(?s).*HTTP-01 challenge on port 80 of localhost failed.*connection refused.*"));
+                node.api(localRoot)
+                        .await(
+                                "/alarms",
+                                answer -> answer.text()
+                                        .matches(
+                                                "(?s).*HTTP-01 challenge on port 80 of localhost failed.*connection refused.*"));
 
                 node.edit(InitNode.ACME, text -> text.replace(":" + wrongPort, ":" + pebble.challengePort));
 

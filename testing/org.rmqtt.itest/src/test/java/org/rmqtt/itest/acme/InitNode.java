@@ -27,10 +27,12 @@ final class InitNode implements AutoCloseable {
 
     InitNode(Path home, Pebble pebble, int challengePort) throws IOException {
         this.home = home;
-        edit("rmqtt.toml", text -> text.replace("0.0.0.0:8883", "127.0.0.1:" + mqttPort)
-                .replace("0.0.0.0:8884", "127.0.0.1:" + devicePort)
-                .replace("#http.laddr = \"0.0.0.0:6060", "http.laddr = \"127.0.0.1:" + httpPort)
-                .replace("/etc/rmqtt", home.toString()));
+        edit(
+                "rmqtt.toml",
+                text -> text.replace("0.0.0.0:8883", "127.0.0.1:" + mqttPort)
+                        .replace("0.0.0.0:8884", "127.0.0.1:" + devicePort)
+                        .replace("#http.laddr = \"0.0.0.0:6060", "http.laddr = \"127.0.0.1:" + httpPort)
+                        .replace("/etc/rmqtt", home.toString()));
         edit(
                 ACME,
                 text -> text.replace("/etc/rmqtt/", "")

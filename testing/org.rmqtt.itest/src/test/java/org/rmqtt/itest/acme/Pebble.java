@@ -32,24 +32,24 @@ final class Pebble implements AutoCloseable {
         serverRoot = Files.writeString(directory.resolve("server-root.pem"), own.getRootCertificatePEM());
         int management = BrokerProcess.freePort();
         Files.writeString(
-                directory.resolve("pebble.json"),
-                """
+                directory.resolve("pebble.json"), """
                 {"pebble": {"listenAddress": "127.0.0.1:%d", "managementListenAddress": "127.0.0.1:%d", "httpPort": %d,
                   "certificate": "own.pem", "privateKey": "own.pem", "certificateValidityPeriod": %d}}
-                """
-                        .formatted(port, management, challengePort, validity.toSeconds()));
+                """.formatted(port, management, challengePort, validity.toSeconds()));
         process = ChildProcess.in(directory, "pebble", "-config", "pebble.json")
                 .environment("PEBBLE_VA_NOSLEEP", "1")
                 .environment("PEBBLE_AUTHZREUSE", "0")
                 .start();
         root = directory.resolve("root.pem");
         String fetch = "curl -sf --noproxy '*' --cacert server-root.pem https://127.0.0.1:";
-        Await.until("Pebble listens", () -> Tools.run(
-                        directory,
-                        "sh",
-                        "-c",
-                        fetch + management + "/roots/0 -o root.pem && " + fetch + port + "/dir || true")
-                .contains("newOrder"));
+        Await.until(
+                "Pebble listens",
+                () -> Tools.run(
+                                directory,
+                                "sh",
+                                "-c",
+                                fetch + management + "/roots/0 -o root.pem && " + fetch + port + "/dir || true")
+                        .contains("newOrder"));
     }
 
     String url() {

@@ -123,8 +123,9 @@ class ArchitectureIT {
                 .because("the kind must be an AlarmKind")
                 .check(ALL);
         JavaClass kinds = ALL.get(AlarmKind.class);
-        assertThat(AlarmKind.values()).allMatch(kind -> kinds.getField(kind.name()).getAccessesToSelf().stream()
-                .anyMatch(access -> !access.getOriginOwner().equals(kinds)));
+        assertThat(AlarmKind.values())
+                .allMatch(kind -> kinds.getField(kind.name()).getAccessesToSelf().stream()
+                        .anyMatch(access -> !access.getOriginOwner().equals(kinds)));
     }
 
     @Test
@@ -172,10 +173,12 @@ class ArchitectureIT {
     void theRuleAgainstBypassingTheEnvironmentFindsEachKind() {
         JavaClass sample = new ClassFileImporter().importClass(Nondeterministic.class);
 
-        assertThat(sample.getMethods()).isNotEmpty().allSatisfy(method -> assertThat(
-                        method.getAccessesFromSelf().stream().anyMatch(ArchitectureIT::bypassesTheEnvironment))
-                .as(method.getName())
-                .isEqualTo(!method.getName().equals("allowed")));
+        assertThat(sample.getMethods())
+                .isNotEmpty()
+                .allSatisfy(method -> assertThat(
+                                method.getAccessesFromSelf().stream().anyMatch(ArchitectureIT::bypassesTheEnvironment))
+                        .as(method.getName())
+                        .isEqualTo(!method.getName().equals("allowed")));
     }
 
     private static boolean bypassesTheEnvironment(JavaAccess<?> access) {

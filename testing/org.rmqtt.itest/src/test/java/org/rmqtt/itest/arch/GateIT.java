@@ -123,9 +123,10 @@ class GateIT {
                         .filter(type -> type.getName().matches("[^$]*(IT|Test)") && !type.isAnnotatedWith(Tag.class))
                         .filter(type -> starters.contains(type.getName())
                                 || uses(type, starters)
-                                || type.getMethodCallsFromSelf().stream().anyMatch(call -> call.getTarget()
-                                        .getFullName()
-                                        .matches(".*\\.fixture\\..*\\.(signal|script|by|smallDisk)\\(.*")))
+                                || type.getMethodCallsFromSelf().stream()
+                                        .anyMatch(call -> call.getTarget()
+                                                .getFullName()
+                                                .matches(".*\\.fixture\\..*\\.(signal|script|by|smallDisk)\\(.*")))
                         .map(JavaClass::getSimpleName))
                 .containsExactlyInAnyOrderElementsOf(startOnlyJava);
     }

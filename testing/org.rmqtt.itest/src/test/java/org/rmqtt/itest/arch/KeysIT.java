@@ -152,8 +152,9 @@ class KeysIT {
 
     @Test
     void noListenerKeyHasADotBecauseListenerNamesMay() {
-        assertThat(PLUGINS.listener().keys()).isNotEmpty().noneMatch(key -> key.name()
-                .contains("."));
+        assertThat(PLUGINS.listener().keys())
+                .isNotEmpty()
+                .noneMatch(key -> key.name().contains("."));
     }
 
     @Test

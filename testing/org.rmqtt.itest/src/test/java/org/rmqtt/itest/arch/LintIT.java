@@ -27,8 +27,7 @@ class LintIT {
     }
 
     private String shell(String script) throws Exception {
-        String functions =
-                """
+        String functions = """
                 cd repository
                 export GIT_CONFIG_GLOBAL=/dev/null
                 lint() { "$0" "$@" || echo "exit $?"; }

@@ -18,8 +18,7 @@ class TestCommandIT {
      * Like Maven with {@code --fail-never}, it exits with 0 after a failure. The file {@code outcome} decides how the tests of base end.
      * Those of the simulator always fail.
      */
-    private static final String MAVEN =
-            """
+    private static final String MAVEN = """
             #!/bin/sh
             echo "$*" >> ../calls
             case $* in *'-pl testing/org.rmqtt.simulator '*) echo '[INFO] BUILD FAILURE'; exit ;; esac

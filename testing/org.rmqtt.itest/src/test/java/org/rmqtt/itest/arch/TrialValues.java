@@ -40,10 +40,7 @@ final class TrialValues {
                     List.of(
                             "issuer = 'https://127.0.0.1:1'\nclient_id = 'a'\nclient_secret = 'b'\ngroups.read = ['c']\n")),
             Map.entry("rmqtt-session-storage", REDIS),
-            Map.entry(
-                    "rmqtt-queue",
-                    List.of(
-                            """
+            Map.entry("rmqtt-queue", List.of("""
                             [[queues]]
                             name = 'a'
                             topic_filter = 'a'

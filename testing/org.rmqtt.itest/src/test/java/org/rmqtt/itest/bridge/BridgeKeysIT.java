@@ -59,8 +59,9 @@ class BridgeKeysIT {
                 .extracting(key -> key.name().replaceFirst("^.*(last_will|ordering_key|dead_letter_policy|#)\\.", ""))
                 .isNotEmpty()
                 .allMatch(name -> manual.contains("`" + name + "`"));
-        keys.stream().filter(key -> key.absent() != null).forEach(key -> assertThat(key.convert(key.absent()))
-                .isEqualTo(key.absent()));
+        keys.stream()
+                .filter(key -> key.absent() != null)
+                .forEach(key -> assertThat(key.convert(key.absent())).isEqualTo(key.absent()));
     }
 
     private static KeySchema.Reading read(String key, Object value) {

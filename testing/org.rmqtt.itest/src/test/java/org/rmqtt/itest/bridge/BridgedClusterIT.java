@@ -86,8 +86,10 @@ class BridgedClusterIT {
             int reader = runner(nodes, other, "ingress-mqtt/one");
             int stays = reader % 3 + 1;
             Numbers.collect(nodes.port(stays), "in");
-            Bridged.await(new Api(nodes.node(reader)), "/subscriptions", answer -> answer.text()
-                    .contains("of-in"));
+            Bridged.await(
+                    new Api(nodes.node(reader)),
+                    "/subscriptions",
+                    answer -> answer.text().contains("of-in"));
             Numbers.publish(far.port(), "in", 1, Numbers.texts(0, 3000), () -> nodes.kill(reader));
             assertThat(runner(nodes, stays, "ingress-mqtt/one")).isNotEqualTo(reader);
             assertThat(Numbers.repeats(Numbers.collected(nodes.port(stays), "in", 3000)))

@@ -91,9 +91,7 @@ class GeneratedUplinksIT {
         }
         Certificates.AUTHORITY.files(directory);
         Files.writeString(directory.resolve("acl"), "topic deny +/bad\ntopic readwrite #\n");
-        Files.writeString(
-                directory.resolve("mosquitto.conf"),
-                """
+        Files.writeString(directory.resolve("mosquitto.conf"), """
                 user %s
                 allow_anonymous true
                 acl_file acl
@@ -107,9 +105,8 @@ class GeneratedUplinksIT {
                 listener %d 127.0.0.1
                 protocol websockets
                 socket_domain ipv4
-                """
-                        .formatted(
-                                System.getProperty("user.name"), ports.get("tcp"), ports.get("tls"), ports.get("ws")));
+                """.formatted(
+                        System.getProperty("user.name"), ports.get("tcp"), ports.get("tls"), ports.get("ws")));
         return ChildProcess.in(directory, "mosquitto", "-c", "mosquitto.conf").readyOnOutput(" running");
     }
 
@@ -139,8 +136,7 @@ class GeneratedUplinksIT {
                     server = '%s://localhost:%d'
                     root_cert = '%s'
                     mqtt_ver = '%s'
-                    """
-                            .formatted(
+                    """.formatted(
                                     name,
                                     scheme,
                                     proxy.open(ports.get(scheme)),

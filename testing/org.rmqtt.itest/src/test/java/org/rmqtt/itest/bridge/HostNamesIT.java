@@ -24,8 +24,7 @@ import org.rmqtt.test.support.process.ChildProcess;
 @Tag("long")
 class HostNamesIT {
     /** The JDK's own TLS server rejects such names too. */
-    private static final String HTTPS =
-            """
+    private static final String HTTPS = """
 import http.server, ssl, sys
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
@@ -48,9 +47,7 @@ server.serve_forever()
     Path folder;
 
     private Path hosts() throws IOException {
-        return Files.writeString(
-                folder.resolve("hosts"),
-                """
+        return Files.writeString(folder.resolve("hosts"), """
                 127.0.0.2 two.example wrong.example two_hosts
                 127.0.0.1 localhost My_Host my_host other_host dotted.example. node_1 node_2 node_3
                 127.0.0.1 two.example wrong.example two_hosts
@@ -129,9 +126,13 @@ server.serve_forever()
                 broker.awaitError(each.getKey() + "/other", "does not match the host name other_host");
             }
             hook.awaitEvent("in", event -> true);
-            Await.await("the requests").untilAsserted(() -> assertThat(folder.resolve("requests"))
-                    .content()
-                    .contains("/acl My_Host:" + https, "/jwks dotted.example.:" + https, "/otlp my_host:" + https));
+            Await.await("the requests")
+                    .untilAsserted(() -> assertThat(folder.resolve("requests"))
+                            .content()
+                            .contains(
+                                    "/acl My_Host:" + https,
+                                    "/jwks dotted.example.:" + https,
+                                    "/otlp my_host:" + https));
         }
     }
 

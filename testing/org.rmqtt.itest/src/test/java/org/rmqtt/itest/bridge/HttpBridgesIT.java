@@ -136,8 +136,10 @@ class HttpBridgesIT {
             probe.publish("h", "88").publish("h", "21");
         }
         broker.await(HTTP + "/web", "sent", 11);
-        Bridged.await(broker.api, Bridged.path(HTTP + "/web") + "/dead-letters", answer -> answer.text()
-                .contains("without a valid response"));
+        Bridged.await(
+                broker.api,
+                Bridged.path(HTTP + "/web") + "/dead-letters",
+                answer -> answer.text().contains("without a valid response"));
     }
 
     /** A response with any Retry-After is retried without limit, so only an operator gets past it. */

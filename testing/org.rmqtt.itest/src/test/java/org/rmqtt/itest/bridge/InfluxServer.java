@@ -22,9 +22,7 @@ final class InfluxServer implements AutoCloseable {
     private final ChildProcess server;
 
     InfluxServer(Path directory) throws Exception {
-        Files.writeString(
-                Files.createDirectories(directory).resolve("influxdb.conf"),
-                """
+        Files.writeString(Files.createDirectories(directory).resolve("influxdb.conf"), """
         reporting-disabled = true
         reporting-enabled = false
         bind-address = "127.0.0.1:0"
@@ -35,8 +33,7 @@ final class InfluxServer implements AutoCloseable {
         wal-dir = "wal"
         [http]
         bind-address = "%s"
-        """
-                        .formatted(address));
+        """.formatted(address));
         server = ChildProcess.in(directory, "influxd", "-config", "influxdb.conf")
                 .readyOnOutput("Listening for signals")
                 .start();

@@ -62,9 +62,7 @@ class KafkaIT extends Outages {
         Files.writeString(
                 folder.resolve("both.pem"),
                 Files.readString(folder.resolve("node.key")) + Files.readString(folder.resolve("node.pem")));
-        Files.writeString(
-                folder.resolve("kafka.properties"),
-                """
+        Files.writeString(folder.resolve("kafka.properties"), """
 process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=127.0.0.1:%2$d
@@ -88,8 +86,8 @@ offsets.topic.num.partitions=1
 group.initial.rebalance.delay.ms=0
 broker.session.timeout.ms=3000
 broker.heartbeat.interval.ms=500
-"""
-                        .formatted(port, BrokerProcess.freePort(), securePort, jwks, proxiedPort, proxyPort));
+""".formatted(
+                        port, BrokerProcess.freePort(), securePort, jwks, proxiedPort, proxyPort));
         Tools.run(
                 folder,
                 Jvm.server(

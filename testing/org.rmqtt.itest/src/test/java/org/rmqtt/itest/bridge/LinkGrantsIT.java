@@ -78,9 +78,7 @@ class LinkGrantsIT {
                 .key("listener.tcp.strict.max_publishes_per_second", "1")
                 .key("listener.tcp.strict.max_clientid_len", "23")
                 .key("listener.tcp.strict.delayed_publish", "true")
-                .plugin(
-                        "rmqtt-acl",
-                        """
+                .plugin("rmqtt-acl", """
                         rules = [
                             ['allow', {user = 'admin'}, 'pubsub', ['#']],
                             ['deny', 'all', 'publish', ['up/private']],

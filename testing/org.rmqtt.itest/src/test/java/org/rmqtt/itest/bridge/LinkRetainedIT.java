@@ -117,8 +117,10 @@ class LinkRetainedIT {
             operator.retain("t/two/limit", 1, "80");
             setPaused(false);
             awaitRetained(hub, atHub + "%23", "two/limit");
-            Bridged.await(hub.api, "/retains?topic_filter=" + atHub + "limit", answer -> answer.text()
-                    .contains(EIGHTY));
+            Bridged.await(
+                    hub.api,
+                    "/retains?topic_filter=" + atHub + "limit",
+                    answer -> answer.text().contains(EIGHTY));
             while (!sitePanel.take().text().equals("70")) {
                 // the earlier write is delivered too
             }

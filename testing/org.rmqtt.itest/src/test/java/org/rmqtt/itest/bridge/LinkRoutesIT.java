@@ -128,9 +128,12 @@ class LinkRoutesIT {
     private static void theHubNamesTheLastRefusal(Bridged hub, Bridged site) throws Exception {
         call(site, "PUT", PATH, "{\"username\": \"other\"}", 200);
 
-        await(hub.api, "plant", row -> row.get("last_error")
-                .getAsString()
-                .contains("from 127.0.0.1, was refused: rmqtt-link has no grant"));
+        await(
+                hub.api,
+                "plant",
+                row -> row.get("last_error")
+                        .getAsString()
+                        .contains("from 127.0.0.1, was refused: rmqtt-link has no grant"));
     }
 
     private static void aRestartingLinkHasItsRoutes(Bridged site, Peer machine) throws Exception {

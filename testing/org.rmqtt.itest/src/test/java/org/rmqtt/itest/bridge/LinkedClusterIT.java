@@ -143,11 +143,14 @@ class LinkedClusterIT {
     /** Waits until both sides retain these topics of both links, which have one letter each. */
     private void awaitRetained(Api node, String letters) {
         for (Api api : List.of(site.api, node)) {
-            Bridged.await(api, "/retains?topic_filter=%2B/state/%2B", answer -> "abcd"
-                    .chars()
-                    .allMatch(letter -> LINKS.stream()
-                            .allMatch(link -> answer.text().contains(link + "/state/" + (char) letter)
-                                    == (letters.indexOf(letter) >= 0))));
+            Bridged.await(
+                    api,
+                    "/retains?topic_filter=%2B/state/%2B",
+                    answer -> "abcd"
+                            .chars()
+                            .allMatch(letter -> LINKS.stream()
+                                    .allMatch(link -> answer.text().contains(link + "/state/" + (char) letter)
+                                            == (letters.indexOf(letter) >= 0))));
         }
     }
 

@@ -198,9 +198,10 @@ class MqttLinksIT {
         far.await(IN + "/loop", "state", "connected");
         try (Probe here = new Probe("p", near.port())) {
             here.publish("loop/a", "round");
-            Await.await("an alarm").until(() -> (near.api.get("/alarms").text()
-                            + far.api.get("/alarms").text())
-                    .contains("has stopped a loop"));
+            Await.await("an alarm")
+                    .until(() -> (near.api.get("/alarms").text()
+                                    + far.api.get("/alarms").text())
+                            .contains("has stopped a loop"));
         }
         try (Probe here = new Probe("p", near.port(), "loop/b")) {
             // the broker where a message began shows it twice

@@ -89,9 +89,11 @@ class NatsIT extends Outages {
                     .subscribe(
                             "out.>",
                             PushSubscribeOptions.builder().ordered(true).build());
-            return Numbers.read(ALL, () -> Stream.ofNullable(all.nextMessage(1000))
-                    .map(message -> new String(message.getData(), UTF_8))
-                    .toList());
+            return Numbers.read(
+                    ALL,
+                    () -> Stream.ofNullable(all.nextMessage(1000))
+                            .map(message -> new String(message.getData(), UTF_8))
+                            .toList());
         }
     }
 
@@ -166,14 +168,11 @@ class NatsIT extends Outages {
         NKey key = NKey.createUser(null);
         Certificates.AUTHORITY.files(folder);
         int secure = BrokerProcess.freePort();
-        Files.writeString(
-                folder.resolve("nats.conf"),
-                """
+        Files.writeString(folder.resolve("nats.conf"), """
 port: %d
 tls { cert_file: "node.pem", key_file: "node.key" }
 authorization { users = [{nkey: %s}, {user: anna, password: hers-alone}] }
-"""
-                        .formatted(secure, new String(key.getPublicKey())));
+""".formatted(secure, new String(key.getPublicKey())));
         String at =
                 "root_certificates = '" + folder.resolve("authority.pem") + "'; servers = 'tls://%s:" + secure + "'";
         try (ChildProcess named = secure("127.0.0.1");

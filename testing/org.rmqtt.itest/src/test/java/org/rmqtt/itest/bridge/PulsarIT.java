@@ -49,11 +49,7 @@ class PulsarIT extends Outages {
                 Files.readString(BrokerProcess.root().resolve("testing/org.rmqtt.itest/src/test/servers/pulsar.conf"))
                         + "brokerServicePortTls=" + securePort + "\nbrokerServicePort=" + port + "\nwebServicePort="
                         + webPort + "\n");
-        return ChildProcess.in(
-                        folder,
-                        Jvm.server(
-                                "pulsar",
-                                """
+        return ChildProcess.in(folder, Jvm.server("pulsar", """
 -Dio.netty.tryReflectionSetAccessible=true -Dpulsar.allocator.pooled=false
 --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util.zip=ALL-UNNAMED
 --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/jdk.internal.misc=ALL-UNNAMED
@@ -61,8 +57,7 @@ class PulsarIT extends Outages {
 --add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED
 org.apache.pulsar.PulsarStandaloneStarter -c pulsar.conf --no-functions-worker --no-stream-storage
 -a 127.0.0.1 --bookkeeper-port=%d
-"""
-                                        .formatted(BrokerProcess.freePort())))
+""".formatted(BrokerProcess.freePort())))
                 .readyOnOutput("messaging service is ready");
     }
 
@@ -99,9 +94,11 @@ org.apache.pulsar.PulsarStandaloneStarter -c pulsar.conf --no-functions-worker -
                     .topic("out")
                     .startMessageId(MessageId.earliest)
                     .create();
-            return Numbers.read(ALL, () -> Stream.ofNullable(reader.readNext(1, TimeUnit.SECONDS))
-                    .map(message -> new String(message.getData(), UTF_8))
-                    .toList());
+            return Numbers.read(
+                    ALL,
+                    () -> Stream.ofNullable(reader.readNext(1, TimeUnit.SECONDS))
+                            .map(message -> new String(message.getData(), UTF_8))
+                            .toList());
         }
     }
 

@@ -98,9 +98,7 @@ class SinkPayloadsIT {
         // another entry may overtake one that waits behind a rejected message
         db.await("SELECT count(*) FROM times", "5");
         probe.publish("utc", "1701011200").publish("utc", "2026-12-29 14:30:00");
-        db.await(
-                "SELECT at, d, t, raw FROM times ORDER BY id",
-                """
+        db.await("SELECT at, d, t, raw FROM times ORDER BY id", """
         2023-11-26 15:06:40\t2023-11-26\t16:06:40\t1701011200
         2023-11-26 15:06:40\t2023-11-26\t16:06:40\t1701011200000
         2026-12-28 23:30:00\t2026-12-29\t00:30:00\t2026-12-29T00:30:00

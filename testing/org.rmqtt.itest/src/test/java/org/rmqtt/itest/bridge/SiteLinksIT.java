@@ -208,8 +208,10 @@ class SiteLinksIT {
         }
         for (Way way : bothWays()) {
             String root = "t/state" + way.to.port();
-            assertThat(Bridged.await(way.to.api, "/retains?topic_filter=" + root + "/%2B", answer -> !answer.text()
-                                    .contains(root + "/2"))
+            assertThat(Bridged.await(
+                                    way.to.api,
+                                    "/retains?topic_filter=" + root + "/%2B",
+                                    answer -> !answer.text().contains(root + "/2"))
                             .text())
                     .contains(root + "/own");
             assertThat(way.from
@@ -344,8 +346,10 @@ class SiteLinksIT {
                     .isEqualTo("connected");
             publisher.publish("t/jobs/allowed", 1, "allowed");
             // a disconnect would leave the link without the reason
-            assertThat(Bridged.await(a.api, "/bridges/rmqtt-link/ac/dead-letters", answer -> answer.text()
-                                    .contains("t/jobs/denied"))
+            assertThat(Bridged.await(
+                                    a.api,
+                                    "/bridges/rmqtt-link/ac/dead-letters",
+                                    answer -> answer.text().contains("t/jobs/denied"))
                             .text())
                     .contains("not authorized to publish");
 

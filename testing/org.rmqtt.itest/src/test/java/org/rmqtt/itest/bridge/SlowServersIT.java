@@ -130,8 +130,7 @@ class SlowServersIT {
         int port = BrokerProcess.freePort();
         int slowPort = proxy.open(port);
         Files.writeString(
-                directory.resolve("kafka.properties"),
-                """
+                directory.resolve("kafka.properties"), """
                 process.roles=broker,controller
                 node.id=1
                 controller.quorum.bootstrap.servers=127.0.0.1:%2$d
@@ -139,8 +138,7 @@ class SlowServersIT {
                 advertised.listeners=PLAINTEXT://127.0.0.1:%3$d
                 controller.listener.names=CONTROLLER
                 log.dirs=kafka
-                """
-                        .formatted(port, BrokerProcess.freePort(), slowPort));
+                """.formatted(port, BrokerProcess.freePort(), slowPort));
         String format = "kafka.tools.StorageTool format --standalone -t AAAAAAAAAAAAAAAAAAAAAQ -c kafka.properties";
         Tools.run(directory, Jvm.server("kafka", format).toArray(String[]::new));
         try (ChildProcess server = ChildProcess.in(directory, Jvm.server("kafka", "kafka.Kafka kafka.properties"))

@@ -72,9 +72,7 @@ class SqlBridgeIT {
                 .publish("raw/3", "a\0")
                 .publish("raw/4", "x".repeat(1 << 20))
                 .publish("raw/5", new byte[] {(byte) 0xFF});
-        db.await(
-                "SELECT topic, left(payload, 9), value, length(bytes) FROM mqtt_messages ORDER BY topic",
-                """
+        db.await("SELECT topic, left(payload, 9), value, length(bytes) FROM mqtt_messages ORDER BY topic", """
         raw/1\t21.5\t21.5\tNULL
         raw/2\t');\n"\\ 😀\tNULL\tNULL
         raw/3\tNULL\tNULL\t2

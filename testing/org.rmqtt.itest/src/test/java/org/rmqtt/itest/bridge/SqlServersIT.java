@@ -82,9 +82,7 @@ class SqlServersIT {
     /** PgBouncer in transaction mode, with one server connection for all its clients. */
     private ChildProcess pooler(SqlServer db, String database, int port) throws Exception {
         Files.writeString(data.resolve("users"), "\"rmqtt\" \"\"\n");
-        Files.writeString(
-                data.resolve(database + ".ini"),
-                """
+        Files.writeString(data.resolve(database + ".ini"), """
                 [databases]
                 postgres = host=127.0.0.1 port=%d dbname=%s
                 [pgbouncer]
@@ -97,12 +95,8 @@ class SqlServersIT {
                 default_pool_size = 1
                 ignore_startup_parameters = extra_float_digits
                 %s
-                """
-                        .formatted(
-                                db.port(),
-                                database,
-                                port,
-                                System.getProperty("user.name").equals("root") ? "user = nobody" : ""));
+                """.formatted(
+                db.port(), database, port, System.getProperty("user.name").equals("root") ? "user = nobody" : ""));
         return ChildProcess.in(data, "pgbouncer", database + ".ini")
                 .readyOnOutput("process up")
                 .start();

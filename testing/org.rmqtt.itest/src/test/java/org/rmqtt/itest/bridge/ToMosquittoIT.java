@@ -28,8 +28,7 @@ class ToMosquittoIT extends MqttOutages {
     ChildProcess server() throws Exception {
         Certificates.AUTHORITY.files(folder);
         Files.writeString(
-                folder.resolve("mosquitto.conf"),
-                """
+                folder.resolve("mosquitto.conf"), """
 user %s
 allow_anonymous true
 persistence true
@@ -40,8 +39,7 @@ listener %d 127.0.0.1
 listener %d 127.0.0.1
 certfile node.pem
 keyfile node.key
-"""
-                        .formatted(System.getProperty("user.name"), port, securePort));
+""".formatted(System.getProperty("user.name"), port, securePort));
         return ChildProcess.in(folder, "mosquitto", "-c", "mosquitto.conf").readyOnOutput(" running");
     }
 

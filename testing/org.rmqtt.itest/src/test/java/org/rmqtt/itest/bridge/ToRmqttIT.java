@@ -17,17 +17,14 @@ class ToRmqttIT extends MqttOutages {
 
     @Override
     ChildProcess server() throws IOException {
-        Files.writeString(
-                folder.resolve("far.toml"),
-                """
+        Files.writeString(folder.resolve("far.toml"), """
 http.laddr = "127.0.0.1:0"
 [listener.tcp.external]
 addr = "127.0.0.1:%d"
 allow_anonymous = true
 max_mqueue_len = 100000
 max_inflight = 256
-"""
-                        .formatted(port));
+""".formatted(port));
         List<String> command = Jvm.rmqttd("-f", "far.toml", "--data-dir", "far");
         return ChildProcess.in(folder, command).readyOnOutput("Banner RMQTT");
     }

@@ -57,15 +57,13 @@ class MosquittoBridgeIT {
     void connectsAtTheFirstTryAndCarriesEachMessageOnceWithItsRetainFlag() throws Exception {
         int there = BrokerProcess.freePort();
         Path config = Files.writeString(
-                directory.resolve("bridge.conf"),
-                """
+                directory.resolve("bridge.conf"), """
                 listener %d 127.0.0.1
                 allow_anonymous true
                 connection %s
                 address 127.0.0.1:%d
                 topic %s/# both 1
-                """
-                        .formatted(there, unique("bridge"), port(), shop));
+                """.formatted(there, unique("bridge"), port(), shop));
         try (Peer here = Peer.of(4, unique("here")).connect(port())) {
             here.retain(shop + "/old", 1, "kept before");
             Process mosquitto = new ProcessBuilder("mosquitto", "-v", "-c", config.toString())

@@ -87,8 +87,9 @@ class PahoWorkersIT {
             }
 
             Set<Integer> letters = until(
-                    "each message is processed or is a dead letter", () -> deadLetters(api), dead -> IntStream.range(
-                                    0, MESSAGES)
+                    "each message is processed or is a dead letter",
+                    () -> deadLetters(api),
+                    dead -> IntStream.range(0, MESSAGES)
                             .allMatch(number -> processed.contains(number) || dead.contains(number)));
             assertThat(letters).containsAll(POISON);
             assertThat(api.get(QUEUE).object().get("timeouts").getAsLong())

@@ -102,8 +102,10 @@ class QuicIT {
         String refusal = Map.of("certificates", "the client presented none", "revocation", "is revoked")
                 .get(what);
         if (refusal != null) {
-            new Api(broker).await("/refusals?listener=quic." + listener, answer -> answer.text()
-                    .contains(refusal));
+            new Api(broker)
+                    .await(
+                            "/refusals?listener=quic." + listener,
+                            answer -> answer.text().contains(refusal));
         }
     }
 

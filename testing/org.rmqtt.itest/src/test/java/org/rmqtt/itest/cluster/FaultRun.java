@@ -302,12 +302,11 @@ final class FaultRun implements AutoCloseable {
     }
 
     private void link(Step step, long now) {
-        Mode mode =
-                switch (step.kind()) {
-                    case CUT, CUT_ONE_WAY -> Mode.CUT;
-                    case SILENCE -> Mode.SILENT;
-                    default -> Mode.OPEN;
-                };
+        Mode mode = switch (step.kind()) {
+            case CUT, CUT_ONE_WAY -> Mode.CUT;
+            case SILENCE -> Mode.SILENT;
+            default -> Mode.OPEN;
+        };
         long delayMillis = step.kind() == FaultSchedule.Kind.SLOW ? SLOW_MILLIS : 0;
         int node = step.node();
         int place = node * (size + 1) + step.other();

@@ -84,8 +84,9 @@ class HttpApiClusterIT {
                             },
                             task -> new Thread(task, path).start()));
         }
-        return asked.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue()
-                .join()));
+        return asked.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().join()));
     }
 
     /** Node 2 is silent: it is asked for nothing else than a text in its place, or 500 when it is asked alone. */
@@ -327,8 +328,10 @@ class HttpApiClusterIT {
                     .contains("3@127.0.0.1:" + nodes.raftPort(3));
 
             api.call("PUT", "/cluster/leader", "{\"node_id\":3}");
-            api.await("/cluster", answer -> rows(answer).stream()
-                    .allMatch(row -> row.get("leader_id").getAsInt() == 3));
+            api.await(
+                    "/cluster",
+                    answer -> rows(answer).stream()
+                            .allMatch(row -> row.get("leader_id").getAsInt() == 3));
 
             Client.durable("moves", nodes.port(3)).subscribe("moves", 1);
             assertThat(api.call("DELETE", "/cluster/nodes/3", null).status())

@@ -59,12 +59,11 @@ final class Installation {
 
     ChildProcess start(Build build, Configuration configuration, String extraToml)
             throws IOException, InterruptedException {
-        Path file =
-                switch (configuration) {
-                    case SHIPPED -> copyShipped(build);
-                    case INIT -> runInit(build);
-                    case IMPORTED -> runImport(build);
-                };
+        Path file = switch (configuration) {
+            case SHIPPED -> copyShipped(build);
+            case INIT -> runInit(build);
+            case IMPORTED -> runImport(build);
+        };
         Files.writeString(file, extraToml + Files.readString(file));
         return Servers.broker(directory, List.of(build.command("-f", file.toString(), "--data-dir", "data/1")));
     }
@@ -73,9 +72,7 @@ final class Installation {
     private void writeMosquitto() throws IOException, InterruptedException {
         password = Optional.of("secret");
         Tools.run(directory, "mosquitto_passwd", "-c", "-b", "passwd", USER, password.get());
-        Files.writeString(
-                directory.resolve("mosquitto.conf"),
-                """
+        Files.writeString(directory.resolve("mosquitto.conf"), """
                 user %s
                 password_file %s
                 max_queued_messages 100000
@@ -87,15 +84,14 @@ final class Installation {
                 listener %d 127.0.0.1
                 protocol websockets
                 socket_domain ipv4
-                """
-                        .formatted(
-                                System.getProperty("user.name"),
-                                directory.resolve("passwd"),
-                                port(Transport.TCP),
-                                port(Transport.TLS),
-                                certificate,
-                                key,
-                                port(Transport.WEBSOCKET)));
+                """.formatted(
+                        System.getProperty("user.name"),
+                        directory.resolve("passwd"),
+                        port(Transport.TCP),
+                        port(Transport.TLS),
+                        certificate,
+                        key,
+                        port(Transport.WEBSOCKET)));
     }
 
     private Path runImport(Build build) throws IOException, InterruptedException {

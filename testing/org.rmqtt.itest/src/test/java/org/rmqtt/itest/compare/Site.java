@@ -88,9 +88,7 @@ final class Site {
     private Path writeMosquitto(String name) throws IOException, InterruptedException {
         Path home = directory.resolve(name);
         Tools.run(home, "mosquitto_passwd", "-c", "-b", "passwd", USER, PASSWORD);
-        Files.writeString(
-                home.resolve("mosquitto.conf"),
-                """
+        Files.writeString(home.resolve("mosquitto.conf"), """
                 user %1$s
                 password_file %2$s/passwd
                 persistence true
@@ -104,8 +102,8 @@ final class Site {
                 socket_domain ipv4
                 certfile %3$s/server.pem
                 keyfile %3$s/server.key
-                """
-                        .formatted(System.getProperty("user.name"), home, config, tlsPort, wssPort));
+                """.formatted(
+                        System.getProperty("user.name"), home, config, tlsPort, wssPort));
         return home;
     }
 

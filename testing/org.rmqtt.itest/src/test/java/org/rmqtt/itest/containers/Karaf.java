@@ -57,8 +57,7 @@ final class Karaf implements AutoCloseable {
         Files.writeString(home.resolve("settings.xml"), "<settings/>");
         edit(
                 "etc/org.ops4j.pax.url.mvn.cfg",
-                text -> text.replaceAll("(?m)^org.ops4j.pax.url.mvn.repositories *=(?:.*\\\\\n)*.*\n", "")
-                        + """
+                text -> text.replaceAll("(?m)^org.ops4j.pax.url.mvn.repositories *=(?:.*\\\\\n)*.*\n", "") + """
 
                         org.ops4j.pax.url.mvn.repositories =
                         org.ops4j.pax.url.mvn.localRepository = ${karaf.data}/repository
@@ -66,16 +65,13 @@ final class Karaf implements AutoCloseable {
                         """);
         // File Install's write-back races with its own scan: it can read a truncated file, or delete a recreated one.
         // config:update writes the file without it.
-        Files.writeString(
-                home.resolve("etc/custom.properties"),
-                """
+        Files.writeString(home.resolve("etc/custom.properties"), """
 
                 karaf.shutdown.port = -1
                 karaf.delay.console = true
                 felix.fileinstall.enableConfigSave = false
                 org.apache.felix.http.require.config = true
-                """,
-                StandardOpenOption.APPEND);
+                """, StandardOpenOption.APPEND);
     }
 
     /** Adds a line to a configuration that a feature will create. */

@@ -100,16 +100,13 @@ class KarafIT {
     private void aListenerNamedTlsUsesTls() throws Exception {
         int port = Ports.free();
         List<String> files = Certificates.AUTHORITY.files(directory.resolve("tls"));
-        karaf.write(
-                "etc/org.rmqtt.transport.listener-tls.x.cfg",
-                """
+        karaf.write("etc/org.rmqtt.transport.listener-tls.x.cfg", """
                 addr = 127.0.0.1:%d
                 allow_anonymous = true
                 cert = %s
                 key = %s
-                """
-                        .formatted(port, files.get(0), files.get(1))
-                        .replace("\"", ""));
+                """.formatted(port, files.get(0), files.get(1))
+                .replace("\"", ""));
         karaf.awaitListening(port);
 
         SSLContext tls = SSLContext.getInstance("TLS");

@@ -73,16 +73,13 @@ class RunDescriptorIT {
 
     private static void configure(Path config) throws IOException {
         Path plugins = Files.createDirectories(config.resolve("plugins"));
-        Files.writeString(
-                config.resolve("rmqtt.toml"),
-                """
+        Files.writeString(config.resolve("rmqtt.toml"), """
                 node.id = 1
                 plugins.default_startups = ["rmqtt-sys-topic"]
                 http.laddr = "127.0.0.1:%d"
                 listener.tcp.local.addr = "127.0.0.1:%d"
                 listener.tcp.local.allow_anonymous = true
-                """
-                        .formatted(HTTP_PORT, PORT));
+                """.formatted(HTTP_PORT, PORT));
         String address = "127.0.0.1:" + sink.getLocalPort();
         Files.writeString(plugins.resolve("rmqtt-opentelemetry.toml"), "endpoint = \"http://" + address + "\"\n");
         Files.writeString(
@@ -93,13 +90,10 @@ class RunDescriptorIT {
     private static Path installBnd() throws IOException {
         Path bnd = Tools.server("bnd");
         Path script = Files.createDirectories(directory.resolve("bin")).resolve("bnd");
-        Files.writeString(
-                script,
-                """
+        Files.writeString(script, """
                 #!/bin/sh
                 exec java -jar '%s' "$@"
-                """
-                        .formatted(bnd.resolve("biz.aQute.bnd.jar")));
+                """.formatted(bnd.resolve("biz.aQute.bnd.jar")));
         return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"))
                 .getParent();
     }

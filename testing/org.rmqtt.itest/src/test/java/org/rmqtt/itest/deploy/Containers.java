@@ -154,18 +154,13 @@ public final class Containers implements AutoCloseable {
     /** Installs the build of a source tree in a container. An existing configuration is preserved. */
     public void install(String name, Path tree) throws Exception {
         mount(name, "/opt/rmqtt/deploy/entrypoint", Files.readString(tree.resolve("run/entrypoint")));
-        Tools.run(
-                Path.of(map(name, "/opt/rmqtt")),
-                "sh",
-                "-ec",
-                """
+        Tools.run(Path.of(map(name, "/opt/rmqtt")), "sh", "-ec", """
                 mkdir -p bin plugins ../../var/lib/rmqtt
                 [ -e config ] || cp -r "$0/config" .
                 cp "$0/run/rmqttd" bin
                 cp "$0/run/healthcheck" deploy
                 ln -sf "$0/run/target/rmqtt.jar" .
-                """,
-                tree.toString());
+                """, tree.toString());
     }
 
     /** The environment of the services of {@code compose.yaml}, with the variables of a {@code .env} file. */

@@ -54,8 +54,7 @@ final class ControlPlane implements AutoCloseable {
                 common,
                 "--controllers statefulset,persistentvolume-binder,disruption,garbagecollector",
                 "--use-service-account-credentials --pvclaimbinder-sync-period 2s --flex-volume-plugin-dir flex");
-        create(
-                """
+        create("""
                 apiVersion: storage.k8s.io/v1
                 kind: StorageClass
                 metadata: {name: standard, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
@@ -68,17 +67,14 @@ final class ControlPlane implements AutoCloseable {
         String token = UUID.randomUUID().toString();
         Tools.run(directory, "openssl", "genrsa", "-out", "key", "2048");
         Files.writeString(directory.resolve("tokens"), token + ",admin,1,system:masters\n");
-        Files.writeString(
-                directory.resolve("kubeconfig"),
-                """
+        Files.writeString(directory.resolve("kubeconfig"), """
                 apiVersion: v1
                 kind: Config
                 current-context: test
                 contexts: [{name: test, context: {cluster: test, user: test}}]
                 clusters: [{name: test, cluster: {server: "https://127.0.0.1:%d", insecure-skip-tls-verify: true}}]
                 users: [{name: test, user: {token: "%s"}}]
-                """
-                        .formatted(port, token));
+                """.formatted(port, token));
     }
 
     /** Inherits no variable, so that none can select another cluster. */

@@ -39,8 +39,7 @@ class HelmIT {
                     + "[{\"topologyKey\":\"rack\",\"labelSelector\":{}}]}}";
 
     /** Accepts any fields, unlike the Prometheus Operator's own definition. */
-    private static final String SERVICE_MONITORS =
-            """
+    private static final String SERVICE_MONITORS = """
         apiVersion: apiextensions.k8s.io/v1
         kind: CustomResourceDefinition
         metadata: {name: servicemonitors.monitoring.coreos.com}
@@ -185,8 +184,11 @@ class HelmIT {
                             .get("/plugins/2/rmqtt-sys-topic")
                             .text())
                     .contains("\"ACTIVE\"");
-            containers.api(12, token).await("/plugins/2/rmqtt-plugin-template", answer -> answer.text()
-                    .contains("ACTIVE"));
+            containers
+                    .api(12, token)
+                    .await(
+                            "/plugins/2/rmqtt-plugin-template",
+                            answer -> answer.text().contains("ACTIVE"));
             assertThat(containers
                             .api(12, token)
                             .get("/plugins/2/rmqtt-http-api/config")

@@ -9,8 +9,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /** A namespace with the restricted Pod Security level, and with machines and volumes for three pods. It stands in for the kubelets. */
 final class Namespace {
     private static final AtomicInteger COUNT = new AtomicInteger();
-    private static final String NAMESPACE =
-            """
+    private static final String NAMESPACE = """
             apiVersion: v1
             kind: Namespace
             metadata:
@@ -18,8 +17,7 @@ final class Namespace {
               labels: {pod-security.kubernetes.io/enforce: restricted}
               annotations: {scheduler.alpha.kubernetes.io/node-selector: pool=%1$s}
             """;
-    private static final String MACHINE =
-            """
+    private static final String MACHINE = """
             ---
             apiVersion: v1
             kind: Node
@@ -29,8 +27,7 @@ final class Namespace {
             status:
               capacity: {cpu: %4$d, memory: %4$dGi, pods: 110}
             """;
-    private static final String VOLUME =
-            """
+    private static final String VOLUME = """
             ---
             apiVersion: v1
             kind: PersistentVolume
@@ -91,10 +88,8 @@ final class Namespace {
     }
 
     void setReady(boolean isReady, int... ordinals) throws Exception {
-        String status =
-                """
-                {"status":{"phase":"Running","conditions":[{"type":"Ready","status":"%s"}]}}"""
-                        .formatted(isReady ? "True" : "False");
+        String status = """
+                {"status":{"phase":"Running","conditions":[{"type":"Ready","status":"%s"}]}}""".formatted(isReady ? "True" : "False");
         for (int ordinal : ordinals) {
             kubectl("patch pod rmqtt-" + ordinal + " --subresource status -p " + status);
         }
@@ -110,8 +105,9 @@ final class Namespace {
         String pod = "rmqtt-" + ordinal;
         until("only " + pod + " is being stopped", this::terminating, pod::equals);
         // The controller chooses the successor's revision by this count.
-        until("the status counts it", () -> !get("statefulset/rmqtt", ".status.currentReplicas")
-                .equals("3"));
+        until(
+                "the status counts it",
+                () -> !get("statefulset/rmqtt", ".status.currentReplicas").equals("3"));
         kubectl("delete pod " + pod + " --force --wait=false");
         awaitPods();
     }

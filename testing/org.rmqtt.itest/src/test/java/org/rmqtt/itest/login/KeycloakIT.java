@@ -27,8 +27,7 @@ import org.rmqtt.test.support.process.ChildProcess;
 @Tag("soak")
 class KeycloakIT {
     private static final List<String> HOSTS = List.of("127.0.0.1", "127.0.0.2", "127.0.0.3");
-    private static final String REALM =
-            """
+    private static final String REALM = """
             {"realm": "mqtt", "enabled": true, "groups": [{"name": "support"}, {"name": "sales"}],
              "requiredActions": [{"alias": "VERIFY_PROFILE", "providerId": "VERIFY_PROFILE", "enabled": false}],
              "clients": [{"clientId": "broker", "secret": "confidential", "redirectUris": ["%s/login/callback"],

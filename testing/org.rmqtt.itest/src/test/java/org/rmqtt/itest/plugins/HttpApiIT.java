@@ -156,9 +156,10 @@ class HttpApiIT {
         one.disconnect();
         two.publish("find/x", "waits", 1);
         assertThat(api.get("/clients/find-one/online").text()).isEqualTo("false");
-        assertThat(rows(api.get("/clients?_gte_mqueue_len=1"))).singleElement().satisfies(row -> assertThat(
-                        row.get("disconnected_reason").getAsString())
-                .contains("disconnected"));
+        assertThat(rows(api.get("/clients?_gte_mqueue_len=1")))
+                .singleElement()
+                .satisfies(row ->
+                        assertThat(row.get("disconnected_reason").getAsString()).contains("disconnected"));
         assertThat(api.call("DELETE", "/clients/find-two", null).text()).isEqualTo("find-two");
         two.awaitDisconnected();
         assertThat(api.call("DELETE", "/clients/find-two", null).status()).isEqualTo(404);

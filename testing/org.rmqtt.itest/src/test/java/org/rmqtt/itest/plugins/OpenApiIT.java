@@ -115,9 +115,7 @@ class OpenApiIT {
                 "apiTests=false,modelTests=false,apiDocs=false,modelDocs=false",
                 "-p",
                 "openApiNullable=false,useJakartaEe=true,supportUrlQuery=false");
-        Files.writeString(
-                made.resolve("Use.java"),
-                """
+        Files.writeString(made.resolve("Use.java"), """
                 import org.openapitools.client.*;
                 import org.openapitools.client.api.*;
                 import org.openapitools.client.model.*;

@@ -87,15 +87,11 @@ class PluginDiagnosisIT {
     }
 
     private static TestBundle withKeys(String name) {
-        return plugin(name)
-                .entry(
-                        "OSGI-INF/metatype/keys.xml",
-                        """
+        return plugin(name).entry("OSGI-INF/metatype/keys.xml", """
                         <metatype:MetaData xmlns:metatype="http://www.osgi.org/xmlns/metatype/v1.2.0">
                           <OCD id="keys" name="Keys"><AD id="url" type="String"/><AD id="port" type="Integer" default="1"/></OCD>
                           <Designate pid="org.rmqtt.%s"><Object ocdref="keys"/></Designate>
-                        </metatype:MetaData>"""
-                                .formatted(name));
+                        </metatype:MetaData>""".formatted(name));
     }
 
     private static void deploy(String name, TestBundle bundle) throws IOException {
@@ -104,10 +100,7 @@ class PluginDiagnosisIT {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             rmqtt-package   | missing package com.absent
             rmqtt-version   | missing package org.rmqtt.api.plugin \\[9.0.0,10.0.0\\) \\(installed: 1[.\\d]+\\)
             rmqtt-java      | requires Java 99, but the broker runs on Java \\d+

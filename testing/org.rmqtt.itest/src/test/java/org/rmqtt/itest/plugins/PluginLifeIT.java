@@ -64,9 +64,11 @@ class PluginLifeIT {
             new Api(broker).await("/system/health", answer -> answer.status() == 200);
             publisher.publish("t", "with " + cycle, 1);
             String payload = "with " + cycle;
-            server.awaitEvent("p", event -> new String(
-                            Base64.getDecoder().decode(event.get("payload").getAsString()))
-                    .equals(payload));
+            server.awaitEvent(
+                    "p",
+                    event -> new String(Base64.getDecoder()
+                                    .decode(event.get("payload").getAsString()))
+                            .equals(payload));
             int mark = broker.mark();
             broker.edit("plugins.default_startups = " + ALL, NONE);
             for (String end :

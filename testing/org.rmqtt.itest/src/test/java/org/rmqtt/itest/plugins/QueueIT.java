@@ -24,8 +24,7 @@ class QueueIT {
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final int PUBACK = 4;
 
-    private static final String QUEUES =
-            """
+    private static final String QUEUES = """
             [[queues]]
             name = "orders"
             topic_filter = "shop/+/order"
@@ -57,9 +56,7 @@ class QueueIT {
         return BrokerProcess.in(directory)
                 .key("mqtt.mqueue_when_full", "'reject'")
                 .key("listener.tcp.external.max_mqueue_len", "2")
-                .plugin(
-                        "rmqtt-bridge-egress-mqtt",
-                        """
+                .plugin("rmqtt-bridge-egress-mqtt", """
                         [[bridges]]
                         enable = true
                         name = "down"
@@ -68,8 +65,7 @@ class QueueIT {
                         queue.when_full = "reject"
                         [[bridges.entries]]
                         local.topic_filter = "bridged"
-                        """
-                                .formatted(BrokerProcess.freePort()))
+                        """.formatted(BrokerProcess.freePort()))
                 .plugin(PLUGIN, queues)
                 // neither may touch what consumers get
                 .plugin("rmqtt-message-storage", "")
@@ -79,9 +75,7 @@ class QueueIT {
                 .plugin(
                         "rmqtt-tenants",
                         "username_separator = '@'\nallow_without_tenant = true\nmax_queued_bytes = '1KB'")
-                .plugin(
-                        "rmqtt-acl",
-                        """
+                .plugin("rmqtt-acl", """
                         rules = [
                             ['allow', { user = 'w@plant', password = 'x' }, 'connect'],
                             ['allow', { user = 'w@other', password = 'x' }, 'connect'],

@@ -38,15 +38,10 @@ class SparkplugIT {
 
     @BeforeAll
     static void start() throws IOException {
-        broker = BrokerPool.broker()
-                .plugin(NAME, "")
-                .plugin(
-                        "rmqtt-acl",
-                        """
+        broker = BrokerPool.broker().plugin(NAME, "").plugin("rmqtt-acl", """
                         disconnect_if_pub_rejected = false
                         rules = [["deny", "all", "publish", ["spBv1.0/+/NBIRTH/denied"]], ["allow", "all"]]
-                        """)
-                .borrow();
+                        """).borrow();
     }
 
     @AfterAll

@@ -22,14 +22,12 @@ class ThirdPartySettingsIT {
     private static final String PID = "org.acme.geofence";
     private static final String CONFIG = "/plugins/1/" + PLUGIN + "/config";
 
-    private static final String COMPONENT =
-            """
+    private static final String COMPONENT = """
             <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="%s" activate="configure" modified="configure">
               <implementation class="%s"/>
             </scr:component>""";
 
-    private static final String METATYPE =
-            """
+    private static final String METATYPE = """
             <metatype:MetaData xmlns:metatype="http://www.osgi.org/xmlns/metatype/v1.2.0">
               <OCD id="geofence" name="Geofence">
                 <AD id="max_radius" type="Integer" description="The largest radius." default="50"/>

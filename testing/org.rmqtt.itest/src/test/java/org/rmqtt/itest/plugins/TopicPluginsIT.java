@@ -18,8 +18,7 @@ import org.rmqtt.itest.fixture.Props;
 @Tag("long")
 class TopicPluginsIT {
     private static final String REWRITE = "rmqtt-topic-rewrite";
-    private static final String RULES =
-            """
+    private static final String RULES = """
         rules = [
           { action = "all", source_topic_filter = "old/+/#", dest_topic = "new/$1", regex = "^old/(.+)$" },
           { action = "ALL", source_topic_filter = "old/a/1", dest_topic = "first" },
@@ -114,9 +113,7 @@ class TopicPluginsIT {
     @Test
     void clientsAreSubscribedAsIfTheyHadAsked() throws Exception {
         try (BrokerProcess broker = BrokerPool.broker()
-                        .plugin(
-                                "rmqtt-auto-subscription",
-                                """
+                        .plugin("rmqtt-auto-subscription", """
                     subscribes = [
                       { topic_filter = "to/${clientid}/#", qos = 1 },
                       { topic_filter = "users/${username}", qos = 2 },

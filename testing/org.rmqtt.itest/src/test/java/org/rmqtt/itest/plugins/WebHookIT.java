@@ -215,9 +215,10 @@ class WebHookIT {
                         + HexFormat.of().formatHex(mac.doFinal(post.body().getBytes(StandardCharsets.UTF_8))));
         assertThat(post.path()).isEqualTo("/signed");
         assertThat(broker.terminate()).isZero();
-        assertThat(Files.readAllLines(file)).singleElement().satisfies(line -> assertThat(
-                        text(JsonParser.parseString(line).getAsJsonObject(), "action"))
-                .isEqualTo("to file"));
+        assertThat(Files.readAllLines(file))
+                .singleElement()
+                .satisfies(line -> assertThat(text(JsonParser.parseString(line).getAsJsonObject(), "action"))
+                        .isEqualTo("to file"));
     }
 
     @Test

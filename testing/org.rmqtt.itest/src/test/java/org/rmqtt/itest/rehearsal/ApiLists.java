@@ -32,8 +32,9 @@ final class ApiLists {
 
     /** {@code retained} is the number in each tenant's retained message; 0 before the first one. */
     void check(int retained) throws Exception {
-        assertThat(fleet.devices()).filteredOn(Device::isEnabled).noneMatch(device -> device.address()
-                .isEmpty());
+        assertThat(fleet.devices())
+                .filteredOn(Device::isEnabled)
+                .noneMatch(device -> device.address().isEmpty());
         checkSessions("/clients?_limit=" + ALL, device -> true);
         checkSessions("/clients/offlines?_limit=" + ALL, device -> !device.isEnabled());
         checkSessions(

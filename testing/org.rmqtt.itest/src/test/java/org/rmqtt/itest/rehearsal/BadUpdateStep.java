@@ -41,9 +41,11 @@ final class BadUpdateStep {
             awaitRejection(stage, node, "the activator failed");
 
             Files.delete(jar);
-            Model.eventually("the plug-in is uninstalled", () -> assertThat(
-                            node.call("GET", "/plugins/" + node.id(), null).text())
-                    .doesNotContain(PLUGIN, FILE));
+            Model.eventually(
+                    "the plug-in is uninstalled",
+                    () -> assertThat(node.call("GET", "/plugins/" + node.id(), null)
+                                    .text())
+                            .doesNotContain(PLUGIN, FILE));
         });
     }
 
@@ -52,9 +54,13 @@ final class BadUpdateStep {
     }
 
     private static void awaitRejection(Stage stage, Node node, String reason) throws Exception {
-        Model.eventually("an alarm says why", () -> assertThat(
-                        node.call("GET", "/alarms", null).object().get("now").toString())
-                .contains(FILE, reason));
+        Model.eventually(
+                "an alarm says why",
+                () -> assertThat(node.call("GET", "/alarms", null)
+                                .object()
+                                .get("now")
+                                .toString())
+                        .contains(FILE, reason));
         awaitFirstVersion(node);
         stage.fleet().checkDelivery();
     }

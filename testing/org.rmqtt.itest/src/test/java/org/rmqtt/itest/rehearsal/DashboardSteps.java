@@ -64,11 +64,13 @@ final class DashboardSteps {
                 .dial(new Socket(node.address(), PORT))) {
             peer.raw().expectConnAck(4);
         }
-        Model.eventually("the refusal is listed", () -> assertThat(stage.anyNode()
-                        .call("GET", "/refusals?listener=tcp.added", null)
-                        .text())
-                .contains(refused, "the password was rejected")
-                .doesNotContain("not-the-password"));
+        Model.eventually(
+                "the refusal is listed",
+                () -> assertThat(stage.anyNode()
+                                .call("GET", "/refusals?listener=tcp.added", null)
+                                .text())
+                        .contains(refused, "the password was rejected")
+                        .doesNotContain("not-the-password"));
         stage.anyNode().call("PUT", path, Map.of("enable", false));
     }
 

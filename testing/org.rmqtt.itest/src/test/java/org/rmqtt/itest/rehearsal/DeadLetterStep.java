@@ -31,12 +31,14 @@ final class DeadLetterStep {
         JsonObject oldest =
                 awaitLetters(stage, MESSAGES).getAsJsonArray("items").get(0).getAsJsonObject();
         assertThat(oldest.get("reason").getAsString()).contains("invalid remote topic");
-        until("the alarm", () -> stage.anyNode()
-                .call("GET", "/alarms", null)
-                .object()
-                .get("now")
-                .toString()
-                .contains("dead letters"));
+        until(
+                "the alarm",
+                () -> stage.anyNode()
+                        .call("GET", "/alarms", null)
+                        .object()
+                        .get("now")
+                        .toString()
+                        .contains("dead letters"));
 
         for (Node node : stage.site().nodes) {
             if (node.id() == oldest.get("node_id").getAsLong()) {
@@ -62,9 +64,11 @@ final class DeadLetterStep {
         }
         SettingSteps.setOnAll(stage, Production.BRIDGE, keys);
         for (Node node : stage.site().nodes) {
-            until("the change is in force", () -> node.call("GET", "/subscriptions?topic=$tenant/acme/" + marker, null)
-                    .text()
-                    .contains(marker));
+            until(
+                    "the change is in force",
+                    () -> node.call("GET", "/subscriptions?topic=$tenant/acme/" + marker, null)
+                            .text()
+                            .contains(marker));
         }
     }
 

@@ -37,9 +37,11 @@ final class FaultyPluginStep {
         Path jar = node.path("/opt/rmqtt/plugins/" + plugin + ".jar");
         Path built = Files.write(node.path("/opt/rmqtt/" + plugin + ".jar"), FaultyHooks.jar(plugin));
         Files.move(built, jar, StandardCopyOption.ATOMIC_MOVE);
-        until("the hooks are registered", () -> node.call("GET", "/metrics/prometheus/" + node.id(), null)
-                .text()
-                .contains("org." + plugin));
+        until(
+                "the hooks are registered",
+                () -> node.call("GET", "/metrics/prometheus/" + node.id(), null)
+                        .text()
+                        .contains("org." + plugin));
 
         provoke();
 

@@ -144,12 +144,14 @@ final class FillClients {
     }
 
     static void awaitAlarm(Site site) {
-        Model.eventually("the memory alarm", () -> assertThat(site.nodes
-                        .get(0)
-                        .call("GET", "/alarms", null)
-                        .object()
-                        .getAsJsonArray("now")
-                        .toString())
-                .contains("client state uses"));
+        Model.eventually(
+                "the memory alarm",
+                () -> assertThat(site.nodes
+                                .get(0)
+                                .call("GET", "/alarms", null)
+                                .object()
+                                .getAsJsonArray("now")
+                                .toString())
+                        .contains("client state uses"));
     }
 }

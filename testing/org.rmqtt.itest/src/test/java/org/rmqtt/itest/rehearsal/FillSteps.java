@@ -31,9 +31,10 @@ final class FillSteps {
             victim.signal("KILL");
             victim.awaitExit();
             Node survivor = stage.otherThan(victim);
-            Model.eventually("node " + id + " is declared down", () -> assertThat(
-                            stage.view(survivor).getAsJsonArray("nodes"))
-                    .hasSize(site.nodes.size() - 1));
+            Model.eventually(
+                    "node " + id + " is declared down",
+                    () -> assertThat(stage.view(survivor).getAsJsonArray("nodes"))
+                            .hasSize(site.nodes.size() - 1));
             site.start(victim);
             checkServing(stage, fill);
             System.out.print(", rejoined" + elapsed(start));

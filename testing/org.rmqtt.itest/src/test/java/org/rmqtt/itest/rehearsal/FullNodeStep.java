@@ -45,8 +45,9 @@ final class FullNodeStep {
                 }
                 client.disconnect();
             }
-            Model.eventually("the drained node accepts messages", () -> assertThat(publisher.publish(NAME, 1, "again"))
-                    .isZero());
+            Model.eventually(
+                    "the drained node accepts messages",
+                    () -> assertThat(publisher.publish(NAME, 1, "again")).isZero());
         }
         full.login(Peer.of(4, NAME), "globex").close();
         setQuota(full, 0);

@@ -53,8 +53,10 @@ final class GreedyStep {
 
             Node asked = stage.anyNode();
             Model.eventually("the API names the devices", () -> checkList(asked));
-            until("the log names a device", () -> Files.readAllLines(node.log()).stream()
-                    .anyMatch(line -> line.contains("Throttling") && line.contains(prefix)));
+            until(
+                    "the log names a device",
+                    () -> Files.readAllLines(node.log()).stream()
+                            .anyMatch(line -> line.contains("Throttling") && line.contains(prefix)));
             stage.fleet().checkDelivery();
             node.call("GET", "/health/ready", null);
 

@@ -40,8 +40,9 @@ final class LoginStep {
 
     static void requireOnAll(Stage stage, Visitor visitor, String identity) throws Exception {
         for (Node node : stage.site().nodes) {
-            Model.eventually(node.name + " answers " + identity, () -> assertThat(visitor.identity(url(node)))
-                    .isEqualTo(identity));
+            Model.eventually(
+                    node.name + " answers " + identity,
+                    () -> assertThat(visitor.identity(url(node))).isEqualTo(identity));
         }
     }
 

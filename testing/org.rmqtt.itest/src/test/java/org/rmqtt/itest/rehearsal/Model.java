@@ -78,9 +78,10 @@ final class Model {
         fleet.checkDelivery();
         eventually("the work queues", () -> checkQueues(asked));
         checkRetained(asked);
-        eventually("the alarms", () -> assertThat(
-                        asked.call("GET", "/alarms", null).object().getAsJsonArray("now"))
-                .isEmpty());
+        eventually(
+                "the alarms",
+                () -> assertThat(asked.call("GET", "/alarms", null).object().getAsJsonArray("now"))
+                        .isEmpty());
         checkProxy();
         if (asked.isUpToDate()) {
             asked.exec("bash /opt/rmqtt/deploy/healthcheck");
@@ -91,10 +92,12 @@ final class Model {
     /** Each enabled bridge is connected on exactly one node. */
     void awaitBridges(Node asked) {
         int enabled = Boolean.parseBoolean(settings.get(SettingSteps.SECOND_BRIDGE)) ? 2 : 1;
-        eventually("the bridges", () -> assertThat(asked.rows("/bridges").stream()
-                        .flatMap(bridge -> bridge.getAsJsonArray("nodes").asList().stream())
-                        .filter(node -> node.toString().contains("\"state\":\"connected\"")))
-                .hasSize(enabled));
+        eventually(
+                "the bridges",
+                () -> assertThat(asked.rows("/bridges").stream()
+                                .flatMap(bridge -> bridge.getAsJsonArray("nodes").asList().stream())
+                                .filter(node -> node.toString().contains("\"state\":\"connected\"")))
+                        .hasSize(enabled));
     }
 
     /** Every node has both queues, exactly one dispatches each, and another tenant cannot consume from them. */

@@ -63,9 +63,7 @@ final class Production {
         plugins.put("rmqtt-auth-file", "password_file = '/var/lib/rmqtt/passwd'\n");
         plugins.put("rmqtt-tenants", "username_separator = '@'\n");
         plugins.put("rmqtt-acl", "rules = [['deny', 'all', 'pubsub', ['vault/#']], ['allow', 'all']]\n");
-        plugins.put(
-                BRIDGE,
-                """
+        plugins.put(BRIDGE, """
                 [[bridges]]
                 enable = true
                 name = "plant"
@@ -73,8 +71,7 @@ final class Production {
                 [[bridges.entries]]
                 local.topic_filter = "$tenant/acme/data/#"
                 remote.topic = "data/bridged"
-                """
-                        .formatted(remoteBroker));
+                """.formatted(remoteBroker));
     }
 
     void addQueues() {

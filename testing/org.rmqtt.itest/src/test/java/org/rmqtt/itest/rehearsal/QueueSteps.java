@@ -119,15 +119,17 @@ final class QueueSteps {
             }
             awaitLetters(stage);
         }
-        stage.anyNode().api().await("/alarms", alarms -> alarms.object()
-                .get("now")
-                .toString()
-                .contains("queue strict has dead letters"));
+        stage.anyNode()
+                .api()
+                .await(
+                        "/alarms",
+                        alarms -> alarms.object().get("now").toString().contains("queue strict has dead letters"));
         JsonObject page =
                 stage.anyNode().call("GET", STRICT + "/dead-letters", null).object();
-        assertThat(page.getAsJsonArray("items").asList()).anySatisfy(letter -> assertThat(
-                        letter.getAsJsonObject().get("published_at").getAsLong())
-                .isLessThan(letter.getAsJsonObject().get("rejected_at").getAsLong()));
+        assertThat(page.getAsJsonArray("items").asList())
+                .anySatisfy(letter -> assertThat(
+                                letter.getAsJsonObject().get("published_at").getAsLong())
+                        .isLessThan(letter.getAsJsonObject().get("rejected_at").getAsLong()));
         NodeSteps.restart(
                 stage,
                 node(

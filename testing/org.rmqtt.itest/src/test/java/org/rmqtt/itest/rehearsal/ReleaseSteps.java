@@ -35,9 +35,10 @@ final class ReleaseSteps {
             install(stage, node, BrokerProcess.root(), commands("Upgrade and roll back", "sh"));
             node.exec("rm -r before-update");
             for (String path : List.of("/throttled", "/refusals")) {
-                Model.eventually("nodes of the previous release answer, or say why not", () -> assertThat(
-                                node.call("GET", path, null).object().getAsJsonArray("errors"))
-                        .allMatch(error -> error.toString().contains("unsupported request")));
+                Model.eventually(
+                        "nodes of the previous release answer, or say why not",
+                        () -> assertThat(node.call("GET", path, null).object().getAsJsonArray("errors"))
+                                .allMatch(error -> error.toString().contains("unsupported request")));
             }
         }
         Model.eventually("the update has not changed the level", () -> {
@@ -72,7 +73,8 @@ final class ReleaseSteps {
             node.edit("rmqtt", Map.of(NEW_KEY, "'2h'", "node.finalize_after", "'7d'"));
         }
         Model.eventually(
-                "each node reports the new key", () -> assertThat(update(asked).getAsJsonArray("new_keys"))
+                "each node reports the new key",
+                () -> assertThat(update(asked).getAsJsonArray("new_keys"))
                         .filteredOn(key -> key.toString().contains(NEW_KEY))
                         .hasSameSizeAs(nodes));
         assertThat(check(asked, "rmqttd check --rollback")).contains("does not have " + NEW_KEY);
@@ -87,8 +89,10 @@ final class ReleaseSteps {
             }
         }
         Predicate<String> concernsTarget = concernsTarget(asked);
-        Model.eventually("no new key is left", () -> assertThat(update(asked).getAsJsonArray("new_keys"))
-                .noneMatch(key -> concernsTarget.test(key.toString())));
+        Model.eventually(
+                "no new key is left",
+                () -> assertThat(update(asked).getAsJsonArray("new_keys"))
+                        .noneMatch(key -> concernsTarget.test(key.toString())));
     }
 
     /** The files of the previous release have keys that 4673d78a lacks. A release of level 6 lacks them too. */
@@ -170,18 +174,20 @@ final class ReleaseSteps {
     }
 
     private static void awaitJar(Node node) {
-        Model.eventually("the deployed jar runs on " + node.name, () -> assertThat(
-                        node.call("GET", "/plugins/" + node.id() + "/rmqtt-plugin-template", null)
+        Model.eventually(
+                "the deployed jar runs on " + node.name,
+                () -> assertThat(node.call("GET", "/plugins/" + node.id() + "/rmqtt-plugin-template", null)
                                 .text())
-                .contains("\"state\":\"ACTIVE\""));
+                        .contains("\"state\":\"ACTIVE\""));
     }
 
     static void finalizeUpdate(Stage stage) throws Exception {
         stage.anyNode().exec(String.join("; ", commands("Finalize", "sh")));
         for (Node node : stage.site().nodes) {
-            Model.eventually(node.name + " has finalized the update", () -> assertThat(
-                            update(node).get("finalized").getAsBoolean())
-                    .isTrue());
+            Model.eventually(
+                    node.name + " has finalized the update",
+                    () -> assertThat(update(node).get("finalized").getAsBoolean())
+                            .isTrue());
         }
     }
 

@@ -60,9 +60,11 @@ final class SiteLinkStep {
                     }
                 }
             });
-            until("the link is back", () -> node.call("GET", "/bridges/" + PLUGIN + "/" + name, null)
-                    .text()
-                    .contains("\"connected\""));
+            until(
+                    "the link is back",
+                    () -> node.call("GET", "/bridges/" + PLUGIN + "/" + name, null)
+                            .text()
+                            .contains("\"connected\""));
             List<String> received = new ArrayList<>();
             try (Peer client = node.login(reader, "acme")) {
                 while (received.size() < MESSAGES) {

@@ -56,8 +56,7 @@ final class CredentialPlaces {
     /** By plug-in. */
     static Map<String, String> files(int nodePort, int raftPort) {
         Map<String, String> files = new TreeMap<>();
-        String redis =
-                """
+        String redis = """
                 storage.redis.url = 'redis://u:#{redis}@@{redis}/'
                 storage.redis-cluster.urls = ['redis://u:#{}@@{unused}/']
                 """;
@@ -72,16 +71,12 @@ final class CredentialPlaces {
         files.put(
                 "rmqtt-oidc",
                 "issuer = 'https://127.0.0.1:1'\nclient_id = 'a'\nclient_secret = '#{}'\ngroups.read = ['c']\n");
-        files.put(
-                "rmqtt-opentelemetry",
-                """
+        files.put("rmqtt-opentelemetry", """
                 endpoint = 'http://@{collector}/v1'
                 headers = ['x-key=#{collector}']
                 interval = '1s'
                 """);
-        files.put(
-                "rmqtt-web-hook",
-                """
+        files.put("rmqtt-web-hook", """
                 urls = ['http://u:#{hook}@@{hook}/a?k=#{hook}']
                 hmac_secret = '#{}'
                 rule.alarm_raised = [{action = 'a'}]
@@ -95,9 +90,7 @@ final class CredentialPlaces {
     private static void addAuthentication(Map<String, String> files) {
         files.put("rmqtt-acl", "rules = [['allow', {user = 'u', password = '#{}'}], ['allow', 'all']]\n");
         files.put("rmqtt-auth-jwt", "hmac_secret = '#{}'\njwks = 'http://u:#{jwks}@@{jwks}/keys?k=#{jwks}'\n");
-        files.put(
-                "rmqtt-auth-http",
-                """
+        files.put("rmqtt-auth-http", """
                 priority = 200
                 deny_if_error = false
                 tls.key_password = '#{}'
@@ -108,17 +101,13 @@ final class CredentialPlaces {
                 http_acl_req.headers.x-key = '#{acl}'
                 http_acl_req.params = {api_key = '#{acl}', topic = '%t'}
                 """);
-        files.put(
-                "rmqtt-auth-sql",
-                """
+        files.put("rmqtt-auth-sql", """
                 url = 'jdbc:postgresql://@{auth-sql}/a?sslmode=disable&password=#{auth-sql}'
                 username = 'u'
                 password = '#{auth-sql}'
                 auth_query = 'select password_hash from users where name = ${username}'
                 """);
-        files.put(
-                "rmqtt-auth-ldap",
-                """
+        files.put("rmqtt-auth-ldap", """
                 url = 'ldap://@{ldap}'
                 base_dn = 'dc=a'
                 bind_dn = 'cn=u'
@@ -162,23 +151,13 @@ final class CredentialPlaces {
                             entry + (direction.equals("egress") ? "" : "remote.subscription = 's'\n")));
             String kafka = direction + "-kafka";
             String topic = entry + (direction.equals("egress") ? "" : "remote.group_id = 'g'\n");
-            files.put(
-                    "rmqtt-bridge-" + kafka,
-                    bridge(
-                                    kafka,
-                                    true,
-                                    """
+            files.put("rmqtt-bridge-" + kafka, bridge(kafka, true, """
                     servers = '@{}'
                     [bridges.properties]
                     'security.protocol' = 'SASL_PLAINTEXT'
                     'sasl.username' = 'u'
                     'sasl.password' = '#{}'
-                    """,
-                                    topic)
-                            + bridge(
-                                    kafka,
-                                    false,
-                                    """
+                    """, topic) + bridge(kafka, false, """
                     servers = '@{}'
                     [bridges.properties]
                     'sasl.jaas.config' = 'a required password="#{}";'
@@ -193,8 +172,7 @@ final class CredentialPlaces {
                     'ssl.keystore.key' = '#{}'
                     'ssl.keystore.password' = '#{}'
                     'ssl.truststore.password' = '#{}'
-                    """,
-                                    topic));
+                    """, topic));
         }
         files.put(
                 "rmqtt-bridge-egress-sql",

@@ -196,12 +196,14 @@ class BackfillTest extends ClusterScenario {
         broker(bystander).memory().setLimit(limit);
         primary.disk().setFull(false);
         primary.startStorage();
-        until("the node admits sessions", () -> !broker(bystander)
-                .nodeDelivery()
-                .journal()
-                .clusterCapacity()
-                .of(bystander)
-                .rejects());
+        until(
+                "the node admits sessions",
+                () -> !broker(bystander)
+                        .nodeDelivery()
+                        .journal()
+                        .clusterCapacity()
+                        .of(bystander)
+                        .rejects());
         expectAll(bystander);
         assertThat(incarnation(bystander)).isEqualTo(before);
     }

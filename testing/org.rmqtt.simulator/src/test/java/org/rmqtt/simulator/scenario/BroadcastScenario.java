@@ -50,8 +50,9 @@ abstract class BroadcastScenario extends ClusterScenario {
         List<Long> nodes = List.of(1L, 2L, 3L);
         nodes.forEach(node -> broadcast(node).join(ports.computeIfAbsent(node, Port::new), TERMS));
         ports.values().forEach(port -> port.peers().forEach(port::reconnect));
-        until("all nodes have met", () -> nodes.stream()
-                .allMatch(node -> broadcast(node).gauges().get("cluster.nodes") == 3));
+        until(
+                "all nodes have met",
+                () -> nodes.stream().allMatch(node -> broadcast(node).gauges().get("cluster.nodes") == 3));
     }
 
     final void delayRequests(long one, long other) {

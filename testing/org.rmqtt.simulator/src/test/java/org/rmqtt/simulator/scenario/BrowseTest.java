@@ -168,8 +168,12 @@ class BrowseTest extends ClusterScenario {
             settle();
         }
         assertThat(all(1, DEVICE)).isEmpty();
-        assertThat(snapshots).isNotEmpty().allSatisfy(left -> assertThat(left)
-                .isEqualTo(device.received().stream().filter(left::contains).toList()));
+        assertThat(snapshots)
+                .isNotEmpty()
+                .allSatisfy(left -> assertThat(left)
+                        .isEqualTo(device.received().stream()
+                                .filter(left::contains)
+                                .toList()));
         assertThat(snapshots.get(0))
                 .endsWith(device.received().get(device.received().size() - 1));
     }

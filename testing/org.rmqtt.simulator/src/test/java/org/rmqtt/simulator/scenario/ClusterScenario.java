@@ -113,9 +113,10 @@ abstract class ClusterScenario {
 
     /** Stops or continues all session loops of a node. */
     final void setStalled(long node, boolean isStalled) {
-        cluster.node(node).process().all().forEach(loop -> loop.unwrap(SimLoop.class)
-                .thread()
-                .setStalled(isStalled));
+        cluster.node(node)
+                .process()
+                .all()
+                .forEach(loop -> loop.unwrap(SimLoop.class).thread().setStalled(isStalled));
     }
 
     /** Shuts a node down gracefully. */

@@ -80,9 +80,11 @@ class EarlierProcessTest extends ScriptedScenario {
         route("in the cluster");
         expectAt("known", 1, "in the cluster");
         expectAt("unknown", 3, "while alone", "in the cluster");
-        poll("the records of the standalone sessions are dropped", () -> records(3).stream()
-                .noneMatch(record -> record.hasClient()
-                        || record.hasSubscription()
-                        || record.getCopy().getOwnerSession() != 0));
+        poll(
+                "the records of the standalone sessions are dropped",
+                () -> records(3).stream()
+                        .noneMatch(record -> record.hasClient()
+                                || record.hasSubscription()
+                                || record.getCopy().getOwnerSession() != 0));
     }
 }

@@ -99,9 +99,10 @@ class FullNodeTest extends BroadcastScenario {
     }
 
     private void assertQuotasHold(int inFlightBytes) {
-        cluster.nodes().forEach(node -> assertThat(node.disk().size())
-                .as("bytes on node " + node.id())
-                .isLessThan(node.quotaBytes() + inFlightBytes));
+        cluster.nodes()
+                .forEach(node -> assertThat(node.disk().size())
+                        .as("bytes on node " + node.id())
+                        .isLessThan(node.quotaBytes() + inFlightBytes));
     }
 
     private void drain(SimClient client, long node) {

@@ -83,8 +83,9 @@ class GrowAndShrinkTest extends ClusterScenario {
     }
 
     private void awaitReplicated(long node) {
-        until("the nodes are members", () -> cluster.nodes().stream()
-                .allMatch(each -> each.process() == null || each.isHealthy()));
+        until(
+                "the nodes are members",
+                () -> cluster.nodes().stream().allMatch(each -> each.process() == null || each.isHealthy()));
         for (int polls = 0; !isReplicated(node); polls++) {
             assertThat(polls).as("polls until all data is replicated").isLessThan(1200);
             cluster.scheduler().runFor(50);

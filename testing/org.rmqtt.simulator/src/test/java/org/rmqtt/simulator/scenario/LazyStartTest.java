@@ -184,8 +184,9 @@ class LazyStartTest extends ClusterScenario {
 
     private void assertDropped(SimClient device, int count) {
         DropView drops = await(runtime(1).drops(device.id())).orElseThrow();
-        assertThat(drops.causes()).singleElement().satisfies(cause -> assertThat(cause.count())
-                .isEqualTo(count));
+        assertThat(drops.causes())
+                .singleElement()
+                .satisfies(cause -> assertThat(cause.count()).isEqualTo(count));
         assertThat(drops.lastTopic()).isEqualTo(device.id());
     }
 

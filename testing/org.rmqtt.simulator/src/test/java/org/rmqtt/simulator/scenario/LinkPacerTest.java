@@ -149,8 +149,9 @@ class LinkPacerTest extends ClusterScenario {
         connect(lost, 3);
         subscribe(lost, filter, QoS.AT_LEAST_ONCE);
         cluster.node(3).kill();
-        until("the node is unresponsive", () -> BrokerAccess.silentNodes(broker(1))
-                .contains(3L));
+        until(
+                "the node is unresponsive",
+                () -> BrokerAccess.silentNodes(broker(1)).contains(3L));
 
         sendBacklog(QoS.AT_LEAST_ONCE);
         until("the node is down", () -> BrokerAccess.silentNodes(broker(1)).isEmpty());
@@ -176,8 +177,9 @@ class LinkPacerTest extends ClusterScenario {
     void aCrashedNodeWithoutASubscriberOfTheTopicDelaysNothing() {
         start(3);
         cluster.node(3).kill();
-        until("the node is unresponsive", () -> BrokerAccess.silentNodes(broker(1))
-                .contains(3L));
+        until(
+                "the node is unresponsive",
+                () -> BrokerAccess.silentNodes(broker(1)).contains(3L));
 
         sendBacklog(QoS.AT_LEAST_ONCE);
         until("the backlog has crossed", () -> link.acknowledged().size() == BACKLOG);
@@ -193,7 +195,8 @@ class LinkPacerTest extends ClusterScenario {
 
         cluster.node(3).kill();
         until("the backlog has crossed", () -> link.acknowledged().size() == BACKLOG);
-        until("the marker is gone", () -> BrokerAccess.slowSubscribers(broker(1))
-                .isEmpty());
+        until(
+                "the marker is gone",
+                () -> BrokerAccess.slowSubscribers(broker(1)).isEmpty());
     }
 }

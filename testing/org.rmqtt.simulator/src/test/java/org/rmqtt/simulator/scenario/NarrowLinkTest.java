@@ -133,8 +133,10 @@ class NarrowLinkTest extends BroadcastScenario {
     }
 
     private void awaitDeliveries(int messages) {
-        until("all messages have arrived", () -> subscribers.stream()
-                .allMatch(client -> client.deliveries().size() == messages));
+        until(
+                "all messages have arrived",
+                () -> subscribers.stream()
+                        .allMatch(client -> client.deliveries().size() == messages));
     }
 
     private SimClient liveSubscriber(long node) {

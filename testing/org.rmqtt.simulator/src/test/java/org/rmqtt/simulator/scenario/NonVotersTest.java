@@ -20,8 +20,9 @@ class NonVotersTest extends ClusterScenario {
 
         LongStream.rangeClosed(4, 7).forEach(node -> cluster.node(node).kill());
 
-        until("the non-voters are declared down", () -> LongStream.rangeClosed(4, 7)
-                .allMatch(node -> incarnation(node) == null));
+        until(
+                "the non-voters are declared down",
+                () -> LongStream.rangeClosed(4, 7).allMatch(node -> incarnation(node) == null));
         publish(clean("late", 2), "t", "after");
         expect(subscriber, "before", "after");
     }

@@ -106,8 +106,9 @@ class PresenceTest extends BroadcastScenario {
         settle();
 
         cluster.node(1).kill();
-        until("node 1 is unresponsive", () -> BrokerAccess.silentNodes(broker(2))
-                .contains(1L));
+        until(
+                "node 1 is unresponsive",
+                () -> BrokerAccess.silentNodes(broker(2)).contains(1L));
         clean("device", 2);
 
         assertReportedOnceForNodeOne("device");

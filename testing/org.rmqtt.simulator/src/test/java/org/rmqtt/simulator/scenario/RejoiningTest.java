@@ -141,8 +141,11 @@ class RejoiningTest extends ClusterScenario {
 
     private void joinTogether() {
         cluster.nodes().forEach(SimNode::startPlugin);
-        until("all nodes are members", () -> cluster.nodes().stream()
-                .allMatch(node -> node.isReady() && node.broker().cluster().isMember()));
+        until(
+                "all nodes are members",
+                () -> cluster.nodes().stream()
+                        .allMatch(node ->
+                                node.isReady() && node.broker().cluster().isMember()));
         cluster.scheduler().runFor(3000);
     }
 

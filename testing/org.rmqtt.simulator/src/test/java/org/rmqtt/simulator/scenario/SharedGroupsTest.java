@@ -128,9 +128,10 @@ class SharedGroupsTest extends BroadcastScenario {
             assertThat(received(members)).containsExactlyInAnyOrderElementsOf(texts);
             int share = texts.size() / members.size();
             int tolerance = isExact ? 0 : share / 2;
-            assertThat(members).allSatisfy(member -> assertThat(member.received())
-                    .as(member.id())
-                    .hasSizeBetween(share - tolerance, share + tolerance));
+            assertThat(members)
+                    .allSatisfy(member -> assertThat(member.received())
+                            .as(member.id())
+                            .hasSizeBetween(share - tolerance, share + tolerance));
         }
     }
 

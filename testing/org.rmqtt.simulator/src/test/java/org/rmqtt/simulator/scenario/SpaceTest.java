@@ -368,10 +368,11 @@ class SpaceTest extends BroadcastScenario {
 
         restart();
         assertThat(delete(owner, false)).isEqualTo(stored - 1);
-        cluster.nodes().forEach(node -> assertThat(view(node.id(), store).owners())
-                .filteredOn(share -> share.owner().type() == SpaceOwner.Type.CLIENT)
-                .extracting(SpaceView.Share::count)
-                .containsExactly(2L));
+        cluster.nodes()
+                .forEach(node -> assertThat(view(node.id(), store).owners())
+                        .filteredOn(share -> share.owner().type() == SpaceOwner.Type.CLIENT)
+                        .extracting(SpaceView.Share::count)
+                        .containsExactly(2L));
     }
 
     @Test

@@ -27,9 +27,11 @@ class StateLevelTest extends ScriptedScenario {
 
     private void startTogether() {
         cluster.nodes().forEach(SimNode::start);
-        until("a node is a member", () -> cluster.nodes().stream()
-                .anyMatch(
-                        node -> node.broker() != null && node.broker().cluster().isMember()));
+        until(
+                "a node is a member",
+                () -> cluster.nodes().stream()
+                        .anyMatch(node ->
+                                node.broker() != null && node.broker().cluster().isMember()));
         assertThat(cluster.log().state().level())
                 .as("when the first node accepts clients")
                 .isEqualTo(BrokerState.LEVEL);

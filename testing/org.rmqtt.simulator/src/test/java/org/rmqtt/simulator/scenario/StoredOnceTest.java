@@ -34,7 +34,8 @@ class StoredOnceTest extends ScriptedScenario {
 
         assertThat(cluster.nodes()).map(this::payloads).containsExactly(1L, 1L, 1L);
         SUBSCRIBERS.forEach(client -> expectAt(client, owner(client), PAYLOAD));
-        poll("the payload is dropped with its last entry", () -> cluster.nodes().stream()
-                .allMatch(node -> payloads(node) == 0));
+        poll(
+                "the payload is dropped with its last entry",
+                () -> cluster.nodes().stream().allMatch(node -> payloads(node) == 0));
     }
 }

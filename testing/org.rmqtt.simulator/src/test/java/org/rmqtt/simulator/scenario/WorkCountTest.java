@@ -154,9 +154,10 @@ class WorkCountTest extends ClusterScenario {
             for (int i = 0; i < messages; i++) {
                 int pair = i % publishers.size();
                 String text = "fleet " + i;
-                cluster.scheduler().after(i * Scheduler.MILLIS / 2, () -> publishers
-                        .get(pair)
-                        .publish("t/" + pair, text, QoS.AT_LEAST_ONCE));
+                cluster.scheduler()
+                        .after(
+                                i * Scheduler.MILLIS / 2,
+                                () -> publishers.get(pair).publish("t/" + pair, text, QoS.AT_LEAST_ONCE));
             }
         });
 

@@ -26,7 +26,11 @@ record DynamicSecurity(Map<String, Account> accounts, List<Role> anonymous, Set<
     }
 
     /** The roles are in the order of evaluation, and include those of the groups. */
-    record Account(boolean isDisabled, @Nullable String clientId, @Nullable String hash, List<Role> roles) {}
+    record Account(
+            boolean isDisabled,
+            @Nullable String clientId,
+            @Nullable String hash,
+            List<Role> roles) {}
 
     /** The ACLs are in the order of evaluation. */
     record Role(boolean allowsWildcards, List<Acl> acls) {}
@@ -113,8 +117,9 @@ record DynamicSecurity(Map<String, Account> accounts, List<Role> anonymous, Set<
             if (access == Access.SUBSCRIBE && hasWildcard && !role.allowsWildcards()) {
                 acls.add(new Acl(access, false, "#", false));
             }
-            role.acls().stream().filter(acl -> acl.access() == access).forEach(acl -> acl.of(client)
-                    .ifPresent(acls::add));
+            role.acls().stream()
+                    .filter(acl -> acl.access() == access)
+                    .forEach(acl -> acl.of(client).ifPresent(acls::add));
         }
         return new Rules(acls, allowedByDefault.contains(access));
     }

@@ -199,8 +199,10 @@ final class DynamicSecurityParser {
         groupsOfUsers.getOrDefault(client.required("username"), List.of()).stream()
                 .sorted(Reference.ORDER)
                 .forEach(group -> all.addAll(groups.getOrDefault(group.name(), List.of())));
-        Optional<String> hash = client.text("encoded_password").or(() -> client.text("password")
-                .map(key -> "$7$" + client.number("iterations", 0) + "$" + client.required("salt") + "$" + key));
+        Optional<String> hash = client.text("encoded_password")
+                .or(() -> client.text("password")
+                        .map(key ->
+                                "$7$" + client.number("iterations", 0) + "$" + client.required("salt") + "$" + key));
         try {
             hash.ifPresent(HashKind::of);
         } catch (IllegalArgumentException e) {

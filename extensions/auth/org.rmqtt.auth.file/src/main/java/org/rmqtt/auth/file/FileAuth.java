@@ -260,8 +260,9 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         unwritten.forEach(now::replace);
         now.keySet().removeAll(unpersisted);
         users = now;
-        hashes = now.entrySet().stream().collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, user -> user.getValue()
-                .hash()));
+        hashes = now.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, user -> user.getValue().hash()));
         verifier.retain(now.values());
         services.changed();
     }

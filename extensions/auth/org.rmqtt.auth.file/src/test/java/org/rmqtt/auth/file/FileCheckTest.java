@@ -14,10 +14,7 @@ import org.rmqtt.api.config.KeySchema;
 class FileCheckTest {
     /** A row without a reason is accepted. The file {@code pom.xml} exists, and has no key or certificate. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             priority | 1 |
             password_file | '' | password_file is empty
             password_file | absent | password_file does not exist
@@ -34,10 +31,11 @@ class FileCheckTest {
                 ? new FileCheck().checkUsable(reading.settings(), Path::of)
                 : reading.findings();
 
-        assertThat(findings).hasSize(reason == null ? 0 : 1).allSatisfy(finding -> assertThat(
-                        finding.kind() + " " + finding.text())
-                .matches("(INVALID|FLAW) .*")
-                .contains(reason)
-                .doesNotContain("hidden"));
+        assertThat(findings)
+                .hasSize(reason == null ? 0 : 1)
+                .allSatisfy(finding -> assertThat(finding.kind() + " " + finding.text())
+                        .matches("(INVALID|FLAW) .*")
+                        .contains(reason)
+                        .doesNotContain("hidden"));
     }
 }

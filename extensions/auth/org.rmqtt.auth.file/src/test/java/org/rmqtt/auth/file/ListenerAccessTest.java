@@ -65,10 +65,7 @@ class ListenerAccessTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             {`clients`: [{`username`: `a`, `disabled`: `true`}]}                    | clients[0].disabled: expected true or false
             {`clients`: [{`username`: `a`}, {`username`: `a`}]}                     | clients[1].username: duplicate name
             {`clients`: [{`username`: `a`, `password`: `hunter2`, `salt`: ``}]}     | clients[0].password: unknown
@@ -103,8 +100,9 @@ class ListenerAccessTest {
                         + "`acls`: [{`acltype`: `subscribePattern`, `topic`: `$share/g/a/#`, `allow`: true, `priority`: 1.0}]}]}");
         ClientInfo client = client("1", null);
         assertThat(access.authorize(client, Authorizer.Action.SUBSCRIBE, "a/1", false))
-                .isInstanceOfSatisfying(Verdict.Known.class, verdict -> assertThat(verdict.allowed())
-                        .isTrue());
+                .isInstanceOfSatisfying(
+                        Verdict.Known.class,
+                        verdict -> assertThat(verdict.allowed()).isTrue());
         assertThat(access.acceptsFilter(client, "$share/g/a/1", false)).isTrue();
         assertThat(access.acceptsFilter(client, "$share/h/a/1", false)).isFalse();
         assertThat(access.acceptsFilter(client, "a/1", false)).isFalse();
@@ -130,7 +128,8 @@ class ListenerAccessTest {
     @CsvSource({"retain_available, false, a", "mount_point, site/, a", "mount_point, '', $CONTROL/dynamic-security/v1"})
     void aPublishIsDeniedWithoutAnyRules(String key, String value, String topic) throws IOException {
         assertThat(access(key, value).authorize(client("1", null), Authorizer.Action.PUBLISH, topic, true))
-                .isInstanceOfSatisfying(Verdict.Known.class, verdict -> assertThat(verdict.allowed())
-                        .isFalse());
+                .isInstanceOfSatisfying(
+                        Verdict.Known.class,
+                        verdict -> assertThat(verdict.allowed()).isFalse());
     }
 }

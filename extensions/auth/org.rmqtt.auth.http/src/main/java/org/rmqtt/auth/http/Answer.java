@@ -53,13 +53,12 @@ record Answer(Result result, boolean superuser, long holdsMillis, Map<?, ?> memb
                 ? json(text)
                 : text;
         Map<?, ?> members = said instanceof Map<?, ?> object ? object : Map.of();
-        Result result =
-                switch (String.valueOf(said instanceof Map ? members.get("result") : said)) {
-                    case "allow" -> Result.ALLOW;
-                    case "deny" -> Result.DENY;
-                    case "ignore" -> Result.IGNORE;
-                    default -> throw new IllegalArgumentException("invalid response: expected allow, deny or ignore");
-                };
+        Result result = switch (String.valueOf(said instanceof Map ? members.get("result") : said)) {
+            case "allow" -> Result.ALLOW;
+            case "deny" -> Result.DENY;
+            case "ignore" -> Result.IGNORE;
+            default -> throw new IllegalArgumentException("invalid response: expected allow, deny or ignore");
+        };
         boolean superuser = members.get("superuser") instanceof Boolean flag
                 ? flag
                 : headers.firstValue("X-Superuser")

@@ -14,10 +14,7 @@ import org.rmqtt.api.config.KeySchema;
 class HttpCheckTest {
     /** A row without a reason is accepted. The file {@code pom.xml} exists, and has no key or certificate. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             http_auth_req.params.user | %u |
             http_headers.X-Key | hidden |
             http_acl_req.params.topic | %t | requires http_acl_req.url
@@ -34,10 +31,11 @@ class HttpCheckTest {
                 ? new HttpCheck().checkUsable(reading.settings(), Path::of)
                 : reading.findings();
 
-        assertThat(findings).hasSize(reason == null ? 0 : 1).allSatisfy(finding -> assertThat(
-                        finding.kind() + " " + finding.text())
-                .matches("INVALID .*")
-                .contains(reason)
-                .doesNotContain("hidden"));
+        assertThat(findings)
+                .hasSize(reason == null ? 0 : 1)
+                .allSatisfy(finding -> assertThat(finding.kind() + " " + finding.text())
+                        .matches("INVALID .*")
+                        .contains(reason)
+                        .doesNotContain("hidden"));
     }
 }

@@ -162,8 +162,9 @@ public final class JwtAuth implements Authenticator, PluginFigures {
     public AuthDecision review(ClientInfo client, boolean letIn) {
         List<JsonWebKey> keys = letIn && client.superuser() && setup != null ? setup.ring.keys() : List.of();
         boolean isWithdrawn = !keys.isEmpty()
-                && keys.stream().noneMatch(key -> thumbprint(key)
-                        .equals(client.grant().attributes().get(SIGNER)));
+                && keys.stream()
+                        .noneMatch(key -> thumbprint(key)
+                                .equals(client.grant().attributes().get(SIGNER)));
         return isWithdrawn ? new AuthDecision.Allow(false, client.grant()) : Authenticator.super.review(client, letIn);
     }
 

@@ -14,10 +14,7 @@ import org.rmqtt.api.config.KeySchema;
 class JwtCheckTest {
     /** A row without a reason is accepted. The file {@code pom.xml} exists, and has no key or certificate. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             hmac_secret | b3RoZXI= |
             jwks | https://idp/keys |
             hmac_secret | hidden! | not valid Base64
@@ -37,10 +34,11 @@ class JwtCheckTest {
                 ? new JwtCheck().checkUsable(reading.settings(), Path::of)
                 : reading.findings();
 
-        assertThat(findings).hasSize(reason == null ? 0 : 1).allSatisfy(finding -> assertThat(
-                        finding.kind() + " " + finding.text())
-                .matches("INVALID .*")
-                .contains(reason)
-                .doesNotContain("hidden"));
+        assertThat(findings)
+                .hasSize(reason == null ? 0 : 1)
+                .allSatisfy(finding -> assertThat(finding.kind() + " " + finding.text())
+                        .matches("INVALID .*")
+                        .contains(reason)
+                        .doesNotContain("hidden"));
     }
 }

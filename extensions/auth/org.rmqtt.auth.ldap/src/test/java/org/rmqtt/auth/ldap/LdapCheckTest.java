@@ -14,10 +14,7 @@ import org.rmqtt.api.config.KeySchema;
 class LdapCheckTest {
     /** A row without a reason is accepted. The file {@code pom.xml} exists, and has no key or certificate. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             url | ldap://a:389 ldaps://[::1]:636/ |
             filter | objectClass=person |
             url | ldap://a http://b | url must be
@@ -41,10 +38,11 @@ class LdapCheckTest {
                 ? new LdapCheck().checkUsable(reading.settings(), Path::of)
                 : reading.findings();
 
-        assertThat(findings).hasSize(reason == null ? 0 : 1).allSatisfy(finding -> assertThat(
-                        finding.kind() + " " + finding.text())
-                .matches("INVALID .*")
-                .contains(reason)
-                .doesNotContain("hidden"));
+        assertThat(findings)
+                .hasSize(reason == null ? 0 : 1)
+                .allSatisfy(finding -> assertThat(finding.kind() + " " + finding.text())
+                        .matches("INVALID .*")
+                        .contains(reason)
+                        .doesNotContain("hidden"));
     }
 }

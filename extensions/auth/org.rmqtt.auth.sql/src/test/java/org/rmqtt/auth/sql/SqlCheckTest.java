@@ -14,10 +14,7 @@ import org.rmqtt.api.config.KeySchema;
 class SqlCheckTest {
     /** A row without a reason is accepted. The file {@code pom.xml} exists, and has no key or certificate. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             url | jdbc:postgresql://a:5432,[::1]:5433/plant?sslmode=verify-full&user=a@b |
             url | jdbc:postgresql:plant |
             url | jdbc:postgresql:plant?connectTimeout=5&loginTimeout=0.5&sslrootcert=pom.xml&ssl |
@@ -49,10 +46,11 @@ class SqlCheckTest {
                 ? new SqlCheck().checkUsable(reading.settings(), Path::of)
                 : reading.findings();
 
-        assertThat(findings).hasSize(reason == null ? 0 : 1).allSatisfy(finding -> assertThat(
-                        finding.kind() + " " + finding.text())
-                .matches("INVALID .*")
-                .contains(reason)
-                .doesNotContain("hidden"));
+        assertThat(findings)
+                .hasSize(reason == null ? 0 : 1)
+                .allSatisfy(finding -> assertThat(finding.kind() + " " + finding.text())
+                        .matches("INVALID .*")
+                        .contains(reason)
+                        .doesNotContain("hidden"));
     }
 }

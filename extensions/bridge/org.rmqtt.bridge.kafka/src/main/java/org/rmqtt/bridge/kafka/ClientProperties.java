@@ -75,9 +75,11 @@ final class ClientProperties {
             case "error" -> "none";
             default -> value;
         });
-        all.computeIfPresent("partition.assignment.strategy", (name, value) -> Arrays.stream(value.split("\\s*,\\s*"))
-                .map(each -> ASSIGNORS.getOrDefault(each, each))
-                .collect(Collectors.joining(",")));
+        all.computeIfPresent(
+                "partition.assignment.strategy",
+                (name, value) -> Arrays.stream(value.split("\\s*,\\s*"))
+                        .map(each -> ASSIGNORS.getOrDefault(each, each))
+                        .collect(Collectors.joining(",")));
         all.replace("ssl.endpoint.identification.algorithm", "none", "");
         take("queue.buffering.max.kbytes")
                 .ifPresent(size -> all.put("buffer.memory", Long.toString(1024 * ConfigValues.parseWhole(size))));

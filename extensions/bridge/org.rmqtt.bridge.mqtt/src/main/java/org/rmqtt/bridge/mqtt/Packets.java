@@ -58,12 +58,11 @@ final class Packets {
             Notifications notifications,
             SessionHandler handler) {
         Table settings = site.settings();
-        MqttVersion version =
-                switch (settings.text("mqtt_ver")) {
-                    case "v3" -> MqttVersion.MQTT_3_1;
-                    case "v4" -> MqttVersion.MQTT_3_1_1;
-                    default -> MqttVersion.MQTT_5;
-                };
+        MqttVersion version = switch (settings.text("mqtt_ver")) {
+            case "v3" -> MqttVersion.MQTT_3_1;
+            case "v4" -> MqttVersion.MQTT_3_1_1;
+            default -> MqttVersion.MQTT_5;
+        };
         MqttMessageBuilders.ConnectBuilder connect = MqttMessageBuilders.connect()
                 .protocolVersion(isUpgraded ? MqttVersion.MQTT_5 : version)
                 .clientId(clientId)

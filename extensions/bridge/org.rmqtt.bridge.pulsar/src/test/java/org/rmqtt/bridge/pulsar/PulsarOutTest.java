@@ -122,8 +122,9 @@ class PulsarOutTest {
     /** Every other method returns the stub, as a builder's does. */
     private static <T> T stub(Class<T> type, Map<String, Function<Object[], Object>> methods) {
         return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> methods.getOrDefault(
-                                method.getName(), any -> proxy)
-                        .apply(arguments)));
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) ->
+                        methods.getOrDefault(method.getName(), any -> proxy).apply(arguments)));
     }
 }

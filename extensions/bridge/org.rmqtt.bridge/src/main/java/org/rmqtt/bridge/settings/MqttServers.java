@@ -18,11 +18,12 @@ public final class MqttServers {
     /** Whether a string is a valid value of {@code server}. */
     public static boolean isValid(String text) {
         return !text.contains("@")
-                && split(text).stream().allMatch(server -> ServerUrl.parse(server)
-                        .filter(url -> url.scheme().matches("wss?")
-                                || (url.scheme().matches("|tcp|tls|ssl|mqtts?")
-                                        && url.path().length() <= 1))
-                        .isPresent());
+                && split(text).stream()
+                        .allMatch(server -> ServerUrl.parse(server)
+                                .filter(url -> url.scheme().matches("wss?")
+                                        || (url.scheme().matches("|tcp|tls|ssl|mqtts?")
+                                                && url.path().length() <= 1))
+                                .isPresent());
     }
 
     /** The servers of a list. A comma in a WebSocket path separates only if a scheme follows it. */

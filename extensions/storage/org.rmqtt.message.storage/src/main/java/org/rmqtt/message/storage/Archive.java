@@ -134,11 +134,14 @@ final class Archive {
         int weight = (int) Math.min(Integer.MAX_VALUE, Stored.bytes(message));
         return groups.isEmpty()
                 ? append(MESSAGE, weight, () -> WireMessages.encode(message))
-                : append(GROUP_MESSAGE, weight, () -> GroupMessageProto.newBuilder()
-                        .setMessage(WireMessages.encode(message))
-                        .addAllGroups(groups)
-                        .build()
-                        .toByteString());
+                : append(
+                        GROUP_MESSAGE,
+                        weight,
+                        () -> GroupMessageProto.newBuilder()
+                                .setMessage(WireMessages.encode(message))
+                                .addAllGroups(groups)
+                                .build()
+                                .toByteString());
     }
 
     /** The same for a receipt of another node. */

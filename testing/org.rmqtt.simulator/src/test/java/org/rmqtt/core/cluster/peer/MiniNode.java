@@ -124,8 +124,9 @@ final class MiniNode {
     /** Until nothing is left to do anywhere. */
     static void run(Map<Long, MiniNode> all) {
         TestScheduler.runUntil(
-                all.values().iterator().next().scheduler, "all nodes are idle", () -> all.values().stream()
-                        .allMatch(node -> node.process.isIdle()));
+                all.values().iterator().next().scheduler,
+                "all nodes are idle",
+                () -> all.values().stream().allMatch(node -> node.process.isIdle()));
     }
 
     void join(NodeRef ref) {

@@ -12,8 +12,7 @@ import org.rmqtt.test.support.SourceTree;
 
 /** Gives a {@link FormatSample} test its sample, and compares the result with the checked-in file. */
 final class SampleComparison implements ParameterResolver, AfterTestExecutionCallback {
-    private static final String ADVICE =
-            """
+    private static final String ADVICE = """
             This build does not write the bytes of %1$s.
             If the previous release reads the new form, or safely ignores it, replace the sample:
               cp %2$s %1$s

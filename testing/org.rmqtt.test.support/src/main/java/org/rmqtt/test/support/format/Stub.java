@@ -16,8 +16,8 @@ public final class Stub {
 
     /** Maps method names to a result or an {@link Answer}. Other methods run their default body, or return null, 0 or false. */
     public static <T> T of(Class<T> type, Map<String, ?> results) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     Object result = results.get(method.getName());
                     if (result != null) {
                         return result instanceof Answer answer ? answer.to(arguments) : result;

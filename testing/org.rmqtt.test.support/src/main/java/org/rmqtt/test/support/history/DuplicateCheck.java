@@ -38,9 +38,10 @@ final class DuplicateCheck {
                 .flatMap(member -> member.deliveries().stream())
                 .map(Delivery::message)
                 .filter(message -> message.qos() == 2 && !seen.add(message.text()))
-                .filter(message -> members.stream().noneMatch(member -> Optional.ofNullable(byText.get(message.text()))
-                        .filter(sent -> timeline.mayHaveFailedInRedirect(member, sent))
-                        .isPresent()))
+                .filter(message -> members.stream()
+                        .noneMatch(member -> Optional.ofNullable(byText.get(message.text()))
+                                .filter(sent -> timeline.mayHaveFailedInRedirect(member, sent))
+                                .isPresent()))
                 .findFirst()
                 .map(message -> "duplicate in group: two members got '" + message.text() + "'");
     }

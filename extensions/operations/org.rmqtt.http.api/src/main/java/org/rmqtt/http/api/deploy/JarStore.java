@@ -110,10 +110,12 @@ final class JarStore {
 
     /** The directory of the deployed jars is null if the node has none. */
     JarStore(Path deployedDirectory, Path previousDirectory, DeploymentStore store) {
-        deployed = new JarDirectory(deployedDirectory, file -> store.skipped(file)
-                .filter(skipped -> !skipped.substitute().isEmpty())
-                .map(skipped -> store.jar(skipped.substitute()))
-                .orElse(file));
+        deployed = new JarDirectory(
+                deployedDirectory,
+                file -> store.skipped(file)
+                        .filter(skipped -> !skipped.substitute().isEmpty())
+                        .map(skipped -> store.jar(skipped.substitute()))
+                        .orElse(file));
         previous = new JarDirectory(previousDirectory, UnaryOperator.identity());
     }
 

@@ -41,8 +41,12 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                 List.of(),
                 request -> rows().thenApply(rows -> Reply.json(Json.array(rows)))));
         all.add(new Endpoint(
-                "GET", ONE, "get_bridge", "Returns the status of a bridge", List.of(), request -> row(request)
-                        .thenApply(Reply::json)));
+                "GET",
+                ONE,
+                "get_bridge",
+                "Returns the status of a bridge",
+                List.of(),
+                request -> row(request).thenApply(Reply::json)));
         all.add(new Endpoint(
                 "GET",
                 ONE + "/health",
@@ -113,9 +117,10 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
     }
 
     private CompletionStage<List<Long>> nodes(Request request) {
-        return row(request).thenApply(row -> row.getAsJsonArray("nodes").asList().stream()
-                .map(node -> node.getAsJsonObject().get("node_id").getAsLong())
-                .toList());
+        return row(request)
+                .thenApply(row -> row.getAsJsonArray("nodes").asList().stream()
+                        .map(node -> node.getAsJsonObject().get("node_id").getAsLong())
+                        .toList());
     }
 
     private static JsonObject named(Request request) {

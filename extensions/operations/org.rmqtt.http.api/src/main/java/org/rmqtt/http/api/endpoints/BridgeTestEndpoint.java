@@ -102,8 +102,8 @@ public final class BridgeTestEndpoint {
                             body.word("username", null),
                             null),
                     BrokerTime.millis());
-            return CompletableFuture.completedFuture(
-                    Reply.json(Json.array(tester.preview(context, runtime, properties, message).stream()
+            return CompletableFuture.completedFuture(Reply.json(
+                    Json.array(tester.preview(context, runtime, properties, message).stream()
                             .map(each -> Json.of("ok", each.ok(), "message", each.message()))
                             .toList())));
         } catch (IllegalArgumentException e) {

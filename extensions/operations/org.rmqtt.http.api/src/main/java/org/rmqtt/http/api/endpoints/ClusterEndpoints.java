@@ -83,12 +83,15 @@ final class ClusterEndpoints {
         }
         JsonObject change = new JsonObject();
         change.addProperty("leader_id", leader);
-        return new EachNode(queries).change(queries.nodes(), node -> lists(node).thenCompose(config -> {
-            if (!discovers(config)) {
-                list(config, RAFT);
-            }
-            return set(node, change);
-        }));
+        return new EachNode(queries)
+                .change(
+                        queries.nodes(),
+                        node -> lists(node).thenCompose(config -> {
+                            if (!discovers(config)) {
+                                list(config, RAFT);
+                            }
+                            return set(node, change);
+                        }));
     }
 
     private CompletionStage<Reply> giveUp(Request request) {
@@ -105,12 +108,15 @@ final class ClusterEndpoints {
         long id = request.node();
         String grpc = address(body, "grpc_addr");
         String raft = address(body, "raft_addr");
-        return new EachNode(queries).change(queries.nodes(), node -> lists(node).thenCompose(config -> {
-            JsonObject change = new JsonObject();
-            change.add(GRPC, with(config, GRPC, id, grpc));
-            change.add(RAFT, with(config, RAFT, id, raft));
-            return set(node, change);
-        }));
+        return new EachNode(queries)
+                .change(
+                        queries.nodes(),
+                        node -> lists(node).thenCompose(config -> {
+                            JsonObject change = new JsonObject();
+                            change.add(GRPC, with(config, GRPC, id, grpc));
+                            change.add(RAFT, with(config, RAFT, id, raft));
+                            return set(node, change);
+                        }));
     }
 
     private static String address(Body body, String field) {
@@ -136,12 +142,14 @@ final class ClusterEndpoints {
                     List<Long> others =
                             queries.nodes().stream().filter(node -> node != id).toList();
                     return new EachNode(queries)
-                            .change(others, node -> lists(node).thenCompose(config -> {
-                                JsonObject change = new JsonObject();
-                                change.add(GRPC, with(config, GRPC, id, null));
-                                change.add(RAFT, with(config, RAFT, id, null));
-                                return set(node, change);
-                            }));
+                            .change(
+                                    others,
+                                    node -> lists(node).thenCompose(config -> {
+                                        JsonObject change = new JsonObject();
+                                        change.add(GRPC, with(config, GRPC, id, null));
+                                        change.add(RAFT, with(config, RAFT, id, null));
+                                        return set(node, change);
+                                    }));
                 });
     }
 

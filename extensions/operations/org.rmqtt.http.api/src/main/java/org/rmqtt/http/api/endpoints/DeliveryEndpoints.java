@@ -175,18 +175,19 @@ public record DeliveryEndpoints(
     }
 
     private CompletionStage<JsonObject> destination(ClientInfo client, JsonObject with) {
-        return runtime.destination(client, with.get("topic").getAsString()).thenCompose(to -> access.explain(with)
-                .thenCombine(
-                        receivers(to, client.clientId(), with.get("qos").getAsInt()),
-                        (verdict, receivers) -> Json.of(
-                                "topic",
-                                to.topic(),
-                                "access",
-                                verdict,
-                                "receivers",
-                                receivers.stream().limit(ROWS).toList(),
-                                "has_more",
-                                receivers.size() > ROWS)));
+        return runtime.destination(client, with.get("topic").getAsString())
+                .thenCompose(to -> access.explain(with)
+                        .thenCombine(
+                                receivers(to, client.clientId(), with.get("qos").getAsInt()),
+                                (verdict, receivers) -> Json.of(
+                                        "topic",
+                                        to.topic(),
+                                        "access",
+                                        verdict,
+                                        "receivers",
+                                        receivers.stream().limit(ROWS).toList(),
+                                        "has_more",
+                                        receivers.size() > ROWS)));
     }
 
     private CompletionStage<List<JsonObject>> receivers(Destination to, String publisher, int qos) {

@@ -93,8 +93,10 @@ public record DiagnosticArchive(BundleContext context, NodeQueries queries, Conf
     private CompletionStage<Reply> archive() {
         Map<String, Object> files = new ConcurrentSkipListMap<>();
         return CompletableFuture.allOf(queries.nodes().stream()
-                        .flatMap(node -> PARTS.stream().map(part -> collect(node, part)
-                                .thenAccept(answer -> files.put("node-" + node + "/" + part + ".json", answer))))
+                        .flatMap(node -> PARTS.stream()
+                                .map(part -> collect(node, part)
+                                        .thenAccept(
+                                                answer -> files.put("node-" + node + "/" + part + ".json", answer))))
                         .toArray(CompletableFuture[]::new))
                 .thenApply(
                         done -> new Reply(200, "application/zip", "rmqtt-diagnostics.zip", out -> write(files, out)));

@@ -128,9 +128,14 @@ public final class Endpoints {
 
     /** What each node says, in a list; the text of what went wrong in the place of one that says nothing. */
     private void node(String path, String what, String allDescription, String oneDescription) {
-        get("/" + path, "get_" + path, allDescription, request -> queries.askAll(what)
-                .thenApply(answers -> Reply.json(Json.array(
-                        answers.values().stream().map(Endpoints::element).toList()))));
+        get(
+                "/" + path,
+                "get_" + path,
+                allDescription,
+                request -> queries.askAll(what)
+                        .thenApply(answers -> Reply.json(Json.array(answers.values().stream()
+                                .map(Endpoints::element)
+                                .toList()))));
         get("/" + path + "/{id}", "get_" + what, oneDescription, request -> json(one(request, what)));
     }
 

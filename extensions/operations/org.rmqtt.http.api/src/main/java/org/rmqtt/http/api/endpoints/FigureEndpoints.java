@@ -48,12 +48,14 @@ public final class FigureEndpoints {
         addInternals(all);
         for (String kind : List.of("stats", "metrics")) {
             all.add(get(
-                    "/" + kind, "get_" + kind, "Returns the " + kind + " of each node", request -> queries.askAll(kind)
-                            .thenApply(answers -> {
-                                JsonArray rows = new JsonArray();
-                                answers.forEach((node, answer) -> rows.add(row(kind, node, answer)));
-                                return Reply.json(rows);
-                            })));
+                    "/" + kind,
+                    "get_" + kind,
+                    "Returns the " + kind + " of each node",
+                    request -> queries.askAll(kind).thenApply(answers -> {
+                        JsonArray rows = new JsonArray();
+                        answers.forEach((node, answer) -> rows.add(row(kind, node, answer)));
+                        return Reply.json(rows);
+                    })));
             all.add(get(
                     "/" + kind + "/sum",
                     "get_" + kind + "_sum",

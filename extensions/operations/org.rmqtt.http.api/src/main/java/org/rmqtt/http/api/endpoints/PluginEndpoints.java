@@ -30,9 +30,13 @@ public record PluginEndpoints(NodeQueries queries, ClusterChanges changes) {
 
     /** Adds the endpoints. */
     public void addTo(List<Endpoint> all) {
-        add(all, "GET", "/plugins", "get_plugins", "Lists the plug-ins of all nodes", request -> queries.askAll(
-                        "plugins")
-                .thenApply(answers -> {
+        add(
+                all,
+                "GET",
+                "/plugins",
+                "get_plugins",
+                "Lists the plug-ins of all nodes",
+                request -> queries.askAll("plugins").thenApply(answers -> {
                     JsonArray rows = new JsonArray();
                     answers.forEach((node, answer) -> {
                         JsonObject row = new JsonObject();
@@ -102,12 +106,13 @@ public record PluginEndpoints(NodeQueries queries, ClusterChanges changes) {
         }
         boolean leavesCluster = what.equals("plugin.unload") && plugin.equals(NodeQueries.RAFT);
         long node = request.node();
-        return Endpoints.json(queries.ask(node, what, with).thenCompose(answer -> whyNotApplied(node, plugin, what)
-                        .thenApply(late -> EachNode.unpersistedReason(answer)
-                                .or(() -> late)
-                                .<JsonElement>map(
-                                        reason -> Json.of("errors", new NodeAnswers(Map.of(node, reason)).errors()))
-                                .orElse(answer))))
+        return Endpoints.json(queries.ask(node, what, with)
+                        .thenCompose(answer -> whyNotApplied(node, plugin, what)
+                                .thenApply(late -> EachNode.unpersistedReason(answer)
+                                        .or(() -> late)
+                                        .<JsonElement>map(reason ->
+                                                Json.of("errors", new NodeAnswers(Map.of(node, reason)).errors()))
+                                        .orElse(answer))))
                 .thenApply(reply -> leavesCluster ? reply.withNotice(LEFT_CLUSTER) : reply)
                 .thenApply(reply -> with.get("config") instanceof JsonObject values
                         ? MainTokenInput.warnIfEmpty(plugin, values, reply)

@@ -62,13 +62,11 @@ public record PluginForms(
     }
 
     private static JsonObject show(AttributeDefinition key) {
-        String type =
-                switch (key.getType()) {
-                    case AttributeDefinition.BOOLEAN -> "flag";
-                    case AttributeDefinition.STRING, AttributeDefinition.PASSWORD, AttributeDefinition.CHARACTER ->
-                        "text";
-                    default -> "number";
-                };
+        String type = switch (key.getType()) {
+            case AttributeDefinition.BOOLEAN -> "flag";
+            case AttributeDefinition.STRING, AttributeDefinition.PASSWORD, AttributeDefinition.CHARACTER -> "text";
+            default -> "number";
+        };
         return Json.of(
                 "key",
                 key.getID(),

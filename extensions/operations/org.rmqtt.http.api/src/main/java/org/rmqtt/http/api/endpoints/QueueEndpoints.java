@@ -35,8 +35,12 @@ public record QueueEndpoints(NodeQueries queries) {
                 List.of(),
                 request -> rows().thenApply(rows -> Reply.json(Json.array(rows)))));
         all.add(new Endpoint(
-                "GET", ONE, "get_queue", "Returns the status of a work queue", List.of(), request -> row(request)
-                        .thenApply(Reply::json)));
+                "GET",
+                ONE,
+                "get_queue",
+                "Returns the status of a work queue",
+                List.of(),
+                request -> row(request).thenApply(Reply::json)));
         all.add(new Endpoint(
                 "DELETE",
                 ONE,

@@ -25,7 +25,12 @@ record CommittedAccounts(long version, Map<String, Value> values) {
      *
      * @param applied the latest changes that were decided, so that none is applied twice
      */
-    record Value(String name, Scope scope, String hash, long changed, @Nullable List<AccountChange.Id> applied) {
+    record Value(
+            String name,
+            Scope scope,
+            String hash,
+            long changed,
+            @Nullable List<AccountChange.Id> applied) {
         Account account() {
             return new Account(name, scope, hash, changed);
         }

@@ -26,8 +26,7 @@ public final class LoginServlet extends HttpServlet {
     private static final Duration DEVICE_LIFETIME = Duration.ofDays(365);
     private static final String SET_COOKIE = "Set-Cookie";
     private static final Reply OK = Reply.text("ok");
-    private static final String FAILURE_PAGE =
-            """
+    private static final String FAILURE_PAGE = """
             <!doctype html>
             <html lang="en"><meta name="viewport" content="width=device-width, initial-scale=1"><title>RMQTT</title>
             <link rel="stylesheet" href="../dashboard/style.css">

@@ -124,8 +124,11 @@ final class MainTokenSync {
     private void commit(String hash, Predicate<Snapshot> isNeeded) {
         Revision revision = new Revision("(node " + queries.self() + ")", Map.of(Tokens.MAIN, hash));
         try {
-            committer.commit(TokenScope.NAME, ScopeCommitter.WITHDRAWAL_TIMEOUT, snapshot -> Optional.of(revision)
-                    .filter(any -> hash.equals(tokens.main()) && isNeeded.test(snapshot)));
+            committer.commit(
+                    TokenScope.NAME,
+                    ScopeCommitter.WITHDRAWAL_TIMEOUT,
+                    snapshot ->
+                            Optional.of(revision).filter(any -> hash.equals(tokens.main()) && isNeeded.test(snapshot)));
         } catch (NotCommittedException e) {
             // the next call tries again
         }

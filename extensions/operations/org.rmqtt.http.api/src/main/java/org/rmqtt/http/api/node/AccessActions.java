@@ -170,12 +170,11 @@ public final class AccessActions {
     public CompletionStage<JsonElement> explain(JsonObject with) {
         Body body = new Body("", with);
         String topic = body.required("topic");
-        Authorizer.Action action =
-                switch (body.required("action")) {
-                    case "publish" -> Authorizer.Action.PUBLISH;
-                    case "subscribe" -> Authorizer.Action.SUBSCRIBE;
-                    default -> throw ApiException.bad("field action must be publish or subscribe");
-                };
+        Authorizer.Action action = switch (body.required("action")) {
+            case "publish" -> Authorizer.Action.PUBLISH;
+            case "subscribe" -> Authorizer.Action.SUBSCRIBE;
+            default -> throw ApiException.bad("field action must be publish or subscribe");
+        };
         if (action == Authorizer.Action.PUBLISH
                 ? !Topics.isValidName(topic)
                 : TopicFilter.parse(topic).isEmpty()) {

@@ -102,11 +102,12 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
     /** The figures of each bridge, as {@link Prometheus#meter} takes them. */
     public JsonArray meters() {
         JsonArray meters = new JsonArray();
-        views().filter(view -> view.state() != BridgeControl.State.DISABLED).forEach(view -> new LabelledMeters(
-                        "bridge", Map.of("plugin", view.plugin(), "bridge", view.name()), meters)
-                .gauges(Map.of("up", view.state() == BridgeControl.State.CONNECTED ? 1L : 0L))
-                .gauges(view.gauges())
-                .counters(view.counters()));
+        views().filter(view -> view.state() != BridgeControl.State.DISABLED)
+                .forEach(view -> new LabelledMeters(
+                                "bridge", Map.of("plugin", view.plugin(), "bridge", view.name()), meters)
+                        .gauges(Map.of("up", view.state() == BridgeControl.State.CONNECTED ? 1L : 0L))
+                        .gauges(view.gauges())
+                        .counters(view.counters()));
         return meters;
     }
 }

@@ -43,11 +43,14 @@ public final class BridgeEditBarrier {
         this.queries = queries;
         this.config = config;
         this.plugins = plugins;
-        queries.offer(QUERY, with -> awaitHere(
-                        with.get("plugin").getAsString(), with.get(ON_ALL_NODES).getAsBoolean())
-                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .handle((done, failure) ->
-                        failure == null ? Json.of() : Json.of(NOT_APPLIED_KEY, whyNotApplied(failure))));
+        queries.offer(
+                QUERY,
+                with -> awaitHere(
+                                with.get("plugin").getAsString(),
+                                with.get(ON_ALL_NODES).getAsBoolean())
+                        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .handle((done, failure) ->
+                                failure == null ? Json.of() : Json.of(NOT_APPLIED_KEY, whyNotApplied(failure))));
     }
 
     private static String whyNotApplied(Throwable failure) {

@@ -60,8 +60,9 @@ public final class ClusterChanges {
         this.plugins = plugins;
         this.executor = executor;
         barrier = new BridgeEditBarrier(queries, config, readiness);
-        queries.offer(APPLIED, with -> config().whenApplied(with.get("version").getAsLong())
-                .thenApply(done -> Json.of()));
+        queries.offer(
+                APPLIED,
+                with -> config().whenApplied(with.get("version").getAsLong()).thenApply(done -> Json.of()));
         queries.offer(LOAD, with -> runHere(LOAD, with));
         queries.offer(UNLOAD, with -> runHere(UNLOAD, with));
     }

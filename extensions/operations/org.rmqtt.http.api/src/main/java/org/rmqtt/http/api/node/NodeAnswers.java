@@ -15,8 +15,9 @@ import org.rmqtt.http.api.http.Reply;
 /** What all nodes have answered: each an object, or a text that says why it has not. */
 public record NodeAnswers(Map<Long, Object> answers) {
     private Stream<JsonElement> each(String field) {
-        return answers.values().stream().filter(JsonObject.class::isInstance).map(answer -> ((JsonObject) answer)
-                .get(field));
+        return answers.values().stream()
+                .filter(JsonObject.class::isInstance)
+                .map(answer -> ((JsonObject) answer).get(field));
     }
 
     /** A node of an earlier release may lack the field. */

@@ -97,11 +97,12 @@ public record QueueActions(long node, Supplier<Optional<QueueControl>> control) 
 
     public JsonArray meters() {
         JsonArray meters = new JsonArray();
-        views().stream().filter(QueueControl.View::isConfigured).forEach(view -> new LabelledMeters(
-                        "queue", Map.of("queue", view.name()), meters)
-                .gauges(Map.of("dispatching", view.isHere() ? 1L : 0L, "full", view.isFull() ? 1L : 0L))
-                .gauges(gauges(view))
-                .counters(view.counters()));
+        views().stream()
+                .filter(QueueControl.View::isConfigured)
+                .forEach(view -> new LabelledMeters("queue", Map.of("queue", view.name()), meters)
+                        .gauges(Map.of("dispatching", view.isHere() ? 1L : 0L, "full", view.isFull() ? 1L : 0L))
+                        .gauges(gauges(view))
+                        .counters(view.counters()));
         return meters;
     }
 }

@@ -90,8 +90,12 @@ public final class Traces implements AutoCloseable {
                 List.of(),
                 this::fetchAll));
         all.add(new Endpoint(
-                "DELETE", "/traces/{trace}", "stop_trace", "Stops a trace", List.of(), request -> queries.gather(
-                                "trace.stop", Json.of("trace", request.path("trace")))
+                "DELETE",
+                "/traces/{trace}",
+                "stop_trace",
+                "Stops a trace",
+                List.of(),
+                request -> queries.gather("trace.stop", Json.of("trace", request.path("trace")))
                         .thenApply(NodeAnswers::reply)));
     }
 

@@ -7,10 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class PrometheusFormatTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             '' | TEXT
             */* | TEXT
             text/html, */*;q=0.8 | TEXT

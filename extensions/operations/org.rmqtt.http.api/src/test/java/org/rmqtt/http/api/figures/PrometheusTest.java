@@ -138,8 +138,8 @@ class PrometheusTest {
     @Test
     void openMetricsEndsAndKnowsUnits() {
         page.counters(Map.of("1", Map.of("messages.publish", 7L)));
-        page.histograms(
-                Map.of("1", Map.of("commit_latency", new HistogramView(new double[] {1}, new long[] {0, 0}, 0))));
+        page.histograms(Map.of(
+                "1", Map.of("commit_latency", new HistogramView(new double[] {1}, new long[] {0, 0}, 0))));
         assertThat(page.write(PrometheusFormat.OPEN_METRICS).lines())
                 .contains(
                         "# TYPE rmqtt_messages_publish counter",

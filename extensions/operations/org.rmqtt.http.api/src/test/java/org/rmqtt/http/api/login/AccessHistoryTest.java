@@ -234,9 +234,10 @@ class AccessHistoryTest {
         private void withdraw(Node node, List<String> credentials, IntSupplier request) {
             if (request.getAsInt() == 200) {
                 acknowledged.addAll(credentials);
-                node.reachable().forEach(each -> assertThat(granted(each))
-                        .as("on the reachable node %d", each.id)
-                        .noneMatch(credentials::contains));
+                node.reachable()
+                        .forEach(each -> assertThat(granted(each))
+                                .as("on the reachable node %d", each.id)
+                                .noneMatch(credentials::contains));
             }
         }
 

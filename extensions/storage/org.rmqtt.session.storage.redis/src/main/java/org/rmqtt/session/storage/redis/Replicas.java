@@ -64,8 +64,10 @@ final class Replicas {
     }
 
     private static boolean hasReplica(List<ClusterNode> nodes) {
-        return nodes.stream().filter(node -> node.flags().contains("myself")).anyMatch(primary -> nodes.stream()
-                .anyMatch(node -> node.isAlive() && node.primaryId().equals(primary.id())));
+        return nodes.stream()
+                .filter(node -> node.flags().contains("myself"))
+                .anyMatch(primary -> nodes.stream()
+                        .anyMatch(node -> node.isAlive() && node.primaryId().equals(primary.id())));
     }
 
     /** A standalone primary lists only the replicas that are connected. */

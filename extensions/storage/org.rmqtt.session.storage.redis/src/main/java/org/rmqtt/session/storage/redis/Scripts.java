@@ -17,8 +17,7 @@ final class Scripts {
      * has had here or nothing, a name of its data folder, words that say who it is. Gives the last record that counts, or the words
      * of another process that has the keys.
      */
-    static final String CLAIM =
-            """
+    static final String CLAIM = """
             local state = redis.call('HMGET', KEYS[1], 'owner', 'folder', 'words', 'seen', 'last')
             local now = redis.call('TIME')[1]
             local isOurs = state[1] == ARGV[2] or ARGV[2] == '' and state[2] == ARGV[3]
@@ -26,12 +25,10 @@ final class Scripts {
             redis.call('HDEL', KEYS[1], '')
             redis.call('HSET', KEYS[1], 'owner', ARGV[1], 'folder', ARGV[3], 'words', ARGV[4], 'seen', now, 'step', 0)
             return tonumber(state[5] or 0)
-            """
-                    .formatted(LEASE_SECONDS);
+            """.formatted(LEASE_SECONDS);
 
     /** Gives the keys back. Argument: the name of the process. */
-    static final String RELEASE =
-            """
+    static final String RELEASE = """
             if redis.call('HGET', KEYS[1], 'owner') == ARGV[1] then redis.call('HDEL', KEYS[1], 'owner') end
             return 0
             """;
@@ -42,8 +39,7 @@ final class Scripts {
      * count, places; {@code <}, a bucket, 0, for that bucket and all before it. Gives the last step that was done, or -1 if the
      * keys are no longer those of the process; and 1 if Redis is at its {@code maxmemory}, else 0.
      */
-    static final String CHANGE =
-            """
+    static final String CHANGE = """
             local state = redis.call('HMGET', KEYS[1], 'owner', 'step')
             if state[1] ~= ARGV[1] then return {-1, 0} end
             if tonumber(ARGV[2]) ~= state[2] + 1 then
@@ -81,8 +77,7 @@ final class Scripts {
      * Gives records in order, each as bucket, place and bytes, until there are enough bytes. Arguments: a bucket, a place in it
      * behind which to begin, how many bytes are enough.
      */
-    static final String SCAN =
-            """
+    static final String SCAN = """
             local found, size = {}, 0
             for _, bucket in ipairs(redis.call('ZRANGEBYSCORE', KEYS[2], ARGV[1], '+inf', 'LIMIT', 0, 100)) do
               local places = redis.call('HKEYS', KEYS[2] .. bucket)
@@ -106,8 +101,7 @@ final class Scripts {
      * bytes, the name of the process, and a step that must be done. After a failover, a record is missing until its step is resent.
      * A Redis that has lost the claim is not read either: the writer must report that first.
      */
-    static final String READ =
-            """
+    static final String READ = """
             local state = redis.call('HMGET', KEYS[1], 'owner', 'step')
             if state[1] ~= ARGV[2] or tonumber(state[2]) < tonumber(ARGV[3]) then
               return redis.error_reply('TRYAGAIN writes are being resent')

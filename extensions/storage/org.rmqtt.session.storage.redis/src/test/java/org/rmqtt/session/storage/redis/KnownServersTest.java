@@ -8,8 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KnownServersTest {
-    private static final String NODES =
-            """
+    private static final String NODES = """
             a1 10.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-16383
             b2 10.0.0.2:6379@16379,redis-2,shard-id=1 slave,fail? a1 0 0 1 connected
             c3 fd00::3:6380@16380,,shard-id=1 slave a1 0 0 1 connected

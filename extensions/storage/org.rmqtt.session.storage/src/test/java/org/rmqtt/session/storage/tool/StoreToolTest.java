@@ -228,9 +228,7 @@ class StoreToolTest {
 
     @Test
     void anInboxRecordInBase64IsImported() throws IOException {
-        Files.writeString(
-                file,
-                """
+        Files.writeString(file, """
                 {"format":"rmqtt-store","version":1}
                 {"number":4,"copy":{"number":1,"set":-3,"record":"QgIgBw=="}}
                 {"end":true,"last":4}
