@@ -87,9 +87,21 @@ public record DeclaredKey(
 
     /** Whether its value is a list of strings. */
     public boolean isList() {
-        return type instanceof ValueType.Texts
-                || type instanceof ValueType.Choices
-                || type instanceof ValueType.Url url && url.isList();
+        return switch (type) {
+            case ValueType.Texts _, ValueType.Choices _ -> true;
+            case ValueType.Url url -> url.isList();
+            case ValueType.Text _,
+                    ValueType.Flag _,
+                    ValueType.Whole _,
+                    ValueType.Limit _,
+                    ValueType.Decimal _,
+                    ValueType.Duration _,
+                    ValueType.Size _,
+                    ValueType.Rate _,
+                    ValueType.Address _,
+                    ValueType.SocketAddress _,
+                    ValueType.OneOf _ -> false;
+        };
     }
 
     /**
@@ -113,9 +125,21 @@ public record DeclaredKey(
             return ListText.items(text);
         }
         Object value = !isList() && property instanceof Object[] array ? array.length == 0 ? null : array[0] : property;
-        boolean isText = type instanceof ValueType.Text
-                || type instanceof ValueType.Rate
-                || type instanceof ValueType.Url url && !url.isList();
+        boolean isText = switch (type) {
+            case ValueType.Text _, ValueType.Rate _ -> true;
+            case ValueType.Url url -> !url.isList();
+            case ValueType.Flag _,
+                    ValueType.Whole _,
+                    ValueType.Limit _,
+                    ValueType.Decimal _,
+                    ValueType.Duration _,
+                    ValueType.Size _,
+                    ValueType.Address _,
+                    ValueType.SocketAddress _,
+                    ValueType.OneOf _,
+                    ValueType.Texts _,
+                    ValueType.Choices _ -> false;
+        };
         return value == null || !isText && value.toString().isBlank() ? null : value;
     }
 

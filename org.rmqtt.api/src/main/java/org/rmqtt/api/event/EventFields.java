@@ -48,82 +48,74 @@ public final class EventFields {
     }
 
     private EventFields add(long nodeId, BrokerEvent event) {
-        // a chain, since patterns in switch came after Java 17
-        if (event instanceof BrokerEvent.ConnectReceived e) {
-            return client(nodeId, e.client()).handshake(e.client(), e.handshake());
-        } else if (event instanceof BrokerEvent.ConnectRefused e) {
-            return client(nodeId, e.client())
-                    .handshake(e.client(), e.handshake())
-                    .put("conn_ack", text(e.reason(), e.detail()));
-        } else if (event instanceof BrokerEvent.ClientConnected e) {
-            return client(nodeId, e.client())
-                    .handshake(e.client(), e.handshake())
-                    .put("connected_at", BrokerTime.toSystem(e.timeMillis()))
-                    .put("session_present", e.sessionPresent())
-                    .putUnlessZero("connection_number", e.connectionNumber());
-        } else if (event instanceof BrokerEvent.ClientDisconnected e) {
-            boolean hasAddress =
-                    e.failedNode() == 0 || e.client().connection().remote().getPort() != 0;
-            return client(nodeId, e.clientId(), hasAddress ? e.client() : null)
-                    .put("disconnected_at", BrokerTime.toSystem(e.timeMillis()))
-                    .put("reason", e.detail() == null ? e.reason().text() : e.detail())
-                    .putUnlessZero("connection_number", e.connectionNumber())
-                    .putUnlessZero("failed_node", e.failedNode());
-        } else if (event instanceof BrokerEvent.SessionCreated e) {
-            return client(nodeId, e.client()).put("created_at", BrokerTime.toSystem(e.timeMillis()));
-        } else if (event instanceof BrokerEvent.SessionTerminated e) {
-            return client(nodeId, e.clientId(), e.client()).put("reason", e.reason());
-        } else if (event instanceof BrokerEvent.SubscribeReceived e) {
-            return client(nodeId, e.client()).put("topic", e.filter()).options(e.options());
-        } else if (event instanceof BrokerEvent.SessionSubscribed e) {
-            return client(nodeId, e.client()).put("topic", e.filter()).options(e.options());
-        } else if (event instanceof BrokerEvent.UnsubscribeReceived e) {
-            return client(nodeId, e.client()).put("topic", e.filter());
-        } else if (event instanceof BrokerEvent.SessionUnsubscribed e) {
-            return client(nodeId, e.client()).put("topic", e.filter());
-        } else if (event instanceof BrokerEvent.AccessDenied e) {
-            return client(nodeId, e.client())
-                    .put("access", e.action().name().toLowerCase(Locale.ROOT))
-                    .put("topic", e.topic())
-                    .put("reason", e.reason());
-        } else if (event instanceof BrokerEvent.ClientKeepAlive e) {
-            return client(nodeId, e.client());
-        }
-        return addMessage(nodeId, event);
-    }
-
-    private EventFields addMessage(long nodeId, BrokerEvent event) {
-        if (event instanceof BrokerEvent.MessagePublished e) {
-            Message message = e.message();
-            return message(message, message.qos(), message.retain(), e.packetId())
-                    .put("ts", BrokerTime.toSystem(message.createdMillis()));
-        } else if (event instanceof BrokerEvent.MessageDelivered e) {
-            return client(nodeId, e.client())
-                    .message(e.message(), e.qos(), e.retain(), e.packetId())
-                    .times(e.message(), e.timeMillis());
-        } else if (event instanceof BrokerEvent.MessageAcked e) {
-            return client(nodeId, e.client())
-                    .message(e.message(), e.qos(), e.retain(), e.packetId())
-                    .times(e.message(), e.timeMillis());
-        } else if (event instanceof BrokerEvent.MessageQueued e) {
-            return client(nodeId, e.clientId(), e.client())
-                    .message(e.message(), e.qos(), e.message().retain(), 0)
-                    .times(e.message(), e.timeMillis());
-        } else if (event instanceof BrokerEvent.MessageDropped e) {
-            return client(nodeId, e.clientId(), e.client())
-                    .message(e.message(), e.message().qos(), e.message().retain(), 0)
-                    .put("reason", e.reason().text())
-                    .times(e.message(), e.timeMillis());
-        } else if (event instanceof BrokerEvent.MessageExpired e) {
-            return client(nodeId, e.clientId(), e.client())
-                    .message(e.message(), e.message().qos(), e.message().retain(), 0)
-                    .times(e.message(), e.timeMillis());
-        } else if (event instanceof BrokerEvent.OfflineInflightMessage e) {
-            return client(nodeId, e.client())
-                    .message(e.message(), e.qos(), e.retain(), e.packetId())
-                    .times(e.message(), e.timeMillis());
-        }
-        throw new IllegalArgumentException("no fields for " + event.getClass().getSimpleName());
+        return switch (event) {
+            case BrokerEvent.MessagePublished e -> {
+                Message message = e.message();
+                yield message(message, message.qos(), message.retain(), e.packetId())
+                        .put("ts", BrokerTime.toSystem(message.createdMillis()));
+            }
+            case BrokerEvent.MessageDelivered e ->
+                client(nodeId, e.client())
+                        .message(e.message(), e.qos(), e.retain(), e.packetId())
+                        .times(e.message(), e.timeMillis());
+            case BrokerEvent.MessageAcked e ->
+                client(nodeId, e.client())
+                        .message(e.message(), e.qos(), e.retain(), e.packetId())
+                        .times(e.message(), e.timeMillis());
+            case BrokerEvent.MessageQueued e ->
+                client(nodeId, e.clientId(), e.client())
+                        .message(e.message(), e.qos(), e.message().retain(), 0)
+                        .times(e.message(), e.timeMillis());
+            case BrokerEvent.MessageDropped e ->
+                client(nodeId, e.clientId(), e.client())
+                        .message(e.message(), e.message().qos(), e.message().retain(), 0)
+                        .put("reason", e.reason().text())
+                        .times(e.message(), e.timeMillis());
+            case BrokerEvent.MessageExpired e ->
+                client(nodeId, e.clientId(), e.client())
+                        .message(e.message(), e.message().qos(), e.message().retain(), 0)
+                        .times(e.message(), e.timeMillis());
+            case BrokerEvent.OfflineInflightMessage e ->
+                client(nodeId, e.client())
+                        .message(e.message(), e.qos(), e.retain(), e.packetId())
+                        .times(e.message(), e.timeMillis());
+            case BrokerEvent.ConnectReceived e -> client(nodeId, e.client()).handshake(e.client(), e.handshake());
+            case BrokerEvent.ConnectRefused e ->
+                client(nodeId, e.client())
+                        .handshake(e.client(), e.handshake())
+                        .put("conn_ack", text(e.reason(), e.detail()));
+            case BrokerEvent.ClientConnected e ->
+                client(nodeId, e.client())
+                        .handshake(e.client(), e.handshake())
+                        .put("connected_at", BrokerTime.toSystem(e.timeMillis()))
+                        .put("session_present", e.sessionPresent())
+                        .putUnlessZero("connection_number", e.connectionNumber());
+            case BrokerEvent.ClientDisconnected e -> {
+                boolean hasAddress =
+                        e.failedNode() == 0 || e.client().connection().remote().getPort() != 0;
+                yield client(nodeId, e.clientId(), hasAddress ? e.client() : null)
+                        .put("disconnected_at", BrokerTime.toSystem(e.timeMillis()))
+                        .put("reason", e.detail() == null ? e.reason().text() : e.detail())
+                        .putUnlessZero("connection_number", e.connectionNumber())
+                        .putUnlessZero("failed_node", e.failedNode());
+            }
+            case BrokerEvent.SessionCreated e ->
+                client(nodeId, e.client()).put("created_at", BrokerTime.toSystem(e.timeMillis()));
+            case BrokerEvent.SessionTerminated e ->
+                client(nodeId, e.clientId(), e.client()).put("reason", e.reason());
+            case BrokerEvent.SubscribeReceived e ->
+                client(nodeId, e.client()).put("topic", e.filter()).options(e.options());
+            case BrokerEvent.SessionSubscribed e ->
+                client(nodeId, e.client()).put("topic", e.filter()).options(e.options());
+            case BrokerEvent.UnsubscribeReceived e -> client(nodeId, e.client()).put("topic", e.filter());
+            case BrokerEvent.SessionUnsubscribed e -> client(nodeId, e.client()).put("topic", e.filter());
+            case BrokerEvent.AccessDenied e ->
+                client(nodeId, e.client())
+                        .put("access", e.action().name().toLowerCase(Locale.ROOT))
+                        .put("topic", e.topic())
+                        .put("reason", e.reason());
+            case BrokerEvent.ClientKeepAlive e -> client(nodeId, e.client());
+        };
     }
 
     private EventFields put(String name, Object value) {

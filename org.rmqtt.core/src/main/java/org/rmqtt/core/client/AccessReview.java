@@ -119,17 +119,17 @@ final class AccessReview {
 
     private void reviewTenant(Hooks hooks) {
         tenantsVersion = hooks.tenantResolvers().version();
-        TenantDecision decision = hooks.tenantOf(asItConnected(), letInBy != null);
-        TenantDecision.Member member = decision instanceof TenantDecision.Member now ? now : null;
-        if (decision instanceof TenantDecision.Refuse refusal) {
-            if (refusal.reason() != ReasonCode.SERVER_UNAVAILABLE) {
-                client.expel(ReasonCode.NOT_AUTHORIZED, refusal.reasonString());
+        switch (hooks.tenantOf(asItConnected(), letInBy != null)) {
+            case TenantDecision.Refuse refusal -> {
+                if (refusal.reason() != ReasonCode.SERVER_UNAVAILABLE) {
+                    client.expel(ReasonCode.NOT_AUTHORIZED, refusal.reasonString());
+                }
             }
-        } else if (Objects.equals(
-                member == null ? null : member.tenant(), client.session().tenant())) {
-            client.setMembership(member);
-        } else {
-            client.expel(ReasonCode.ADMINISTRATIVE_ACTION, "its tenant has changed");
+            case TenantDecision.Member member
+            when Objects.equals(member.tenant(), client.session().tenant()) -> client.setMembership(member);
+            case TenantDecision.None _ when client.session().tenant() == null -> client.setMembership(null);
+            case TenantDecision.Member _, TenantDecision.None _ ->
+                client.expel(ReasonCode.ADMINISTRATIVE_ACTION, "its tenant has changed");
         }
     }
 

@@ -372,17 +372,26 @@ final class Authorization {
         }
 
         private Permission take(Verdict verdict) {
-            if (verdict instanceof Verdict.Known known) {
-                holdsMillis = Math.min(holdsMillis, known.holdsMillis());
-                return decided(new Permission(known, true));
-            } else if (verdict instanceof Verdict.Abstain abstain) {
-                holdsMillis = Math.min(holdsMillis, abstain.holdsMillis());
-                return askNext();
-            } else if (verdict instanceof Verdict.Unavailable unavailable) {
-                return Permission.of(false, unavailable.reason(), unavailable.disconnect(), false);
-            }
+            return switch (verdict) {
+                case Verdict.Known known -> {
+                    holdsMillis = Math.min(holdsMillis, known.holdsMillis());
+                    yield decided(new Permission(known, true));
+                }
+                case Verdict.Abstain abstain -> {
+                    holdsMillis = Math.min(holdsMillis, abstain.holdsMillis());
+                    yield askNext();
+                }
+                case Verdict.Unavailable unavailable ->
+                    Permission.of(false, unavailable.reason(), unavailable.disconnect(), false);
+                case Verdict.Later later -> {
+                    await(later.stage());
+                    yield null;
+                }
+            };
+        }
+
+        private void await(CompletionStage<Verdict> stage) {
             hasWaited = true;
-            CompletionStage<Verdict> stage = ((Verdict.Later) verdict).stage();
             if (stage instanceof PendingResult<?> result) {
                 track(result);
             }
@@ -390,7 +399,6 @@ final class Authorization {
                     loop,
                     all[next - 1].await(stage, deadline, HookResults::verdict, FAILED),
                     value -> answered(stage, PendingResult.wasDropped(stage) ? CLIENT_LEFT : value));
-            return null;
         }
 
         private void answered(CompletionStage<?> stage, Verdict verdict) {

@@ -10,6 +10,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Auth;
+import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
@@ -22,7 +23,9 @@ import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.api.packet.Publish;
+import org.rmqtt.api.packet.SubAck;
 import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.TenantDecision;
@@ -383,35 +386,30 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     private void dispatch(MqttPacket packet) {
-        if (packet instanceof Publish publish) {
-            publishes.onPublish(publish);
-            limitRate(publish);
-        } else if (packet instanceof PubAck ack) {
-            acknowledged(session.outbound().inflightMessages().onPubAck(ack), "PUBACK");
-        } else if (packet instanceof PubRec rec) {
-            acknowledged(session.outbound().inflightMessages().onPubRec(rec), "PUBREC");
-        } else if (packet instanceof PubRel rel) {
-            publishes.onPubRel(rel);
-        } else if (packet instanceof PubComp comp) {
-            acknowledged(session.outbound().inflightMessages().onPubComp(comp), "PUBCOMP");
-        } else if (packet instanceof PingReq) {
-            secondsSincePing = 0;
-            connection.send(PingResp.INSTANCE);
-            context.clientEvents().keepAlive(client);
-        } else if (packet instanceof Subscribe subscribe) {
-            subscribes.onSubscribe(subscribe);
-        } else if (packet instanceof Unsubscribe unsubscribe) {
-            subscribes.onUnsubscribe(unsubscribe);
-        } else if (packet instanceof Disconnect disconnect) {
-            disconnects().onDisconnect(disconnect);
-        } else if (packet instanceof Auth auth) {
-            onAuth(auth);
-        } else {
-            violation(
-                    ReasonCode.PROTOCOL_ERROR,
-                    (packet instanceof Connect
-                            ? "a second CONNECT [MQTT-3.1.0-2]"
-                            : "a packet that only a server may send"));
+        switch (packet) {
+            case Publish publish -> {
+                publishes.onPublish(publish);
+                limitRate(publish);
+            }
+            case PubAck ack ->
+                acknowledged(session.outbound().inflightMessages().onPubAck(ack), "PUBACK");
+            case PubRec rec ->
+                acknowledged(session.outbound().inflightMessages().onPubRec(rec), "PUBREC");
+            case PubRel rel -> publishes.onPubRel(rel);
+            case PubComp comp ->
+                acknowledged(session.outbound().inflightMessages().onPubComp(comp), "PUBCOMP");
+            case PingReq _ -> {
+                secondsSincePing = 0;
+                connection.send(PingResp.INSTANCE);
+                context.clientEvents().keepAlive(client);
+            }
+            case Subscribe subscribe -> subscribes.onSubscribe(subscribe);
+            case Unsubscribe unsubscribe -> subscribes.onUnsubscribe(unsubscribe);
+            case Disconnect disconnect -> disconnects().onDisconnect(disconnect);
+            case Auth auth -> onAuth(auth);
+            case Connect _ -> violation(ReasonCode.PROTOCOL_ERROR, "a second CONNECT [MQTT-3.1.0-2]");
+            case ConnAck _, SubAck _, UnsubAck _, PingResp _ ->
+                violation(ReasonCode.PROTOCOL_ERROR, "a packet that only a server may send");
         }
     }
 

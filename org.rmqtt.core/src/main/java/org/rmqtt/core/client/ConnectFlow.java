@@ -96,12 +96,10 @@ final class ConnectFlow {
     }
 
     void onPacket(MqttPacket packet) {
-        if (connect == null && packet instanceof Connect first) {
-            begin(first);
-        } else if (enhanced != null && packet instanceof Auth auth) {
-            enhanced.onAuth(auth);
-        } else {
-            client.violation(ReasonCode.PROTOCOL_ERROR, "a packet before CONNACK [MQTT5-3.1.2-30]");
+        switch (packet) {
+            case Connect first when connect == null -> begin(first);
+            case Auth auth when enhanced != null -> enhanced.onAuth(auth);
+            default -> client.violation(ReasonCode.PROTOCOL_ERROR, "a packet before CONNACK [MQTT5-3.1.2-30]");
         }
     }
 
@@ -312,22 +310,23 @@ final class ConnectFlow {
 
     /** Mounts the client id if the client has a tenant; false if the client has been refused. */
     private boolean resolveTenant(AuthenticationChain.Outcome login) {
-        TenantDecision decision = services().hooks().tenantOf(info, login.by() != null);
-        if (decision instanceof TenantDecision.Refuse refusal) {
-            refuse(Refusal.of(new AuthDecision.Deny(refusal.reason(), refusal.reasonString())));
-            return false;
-        }
-        if (decision instanceof TenantDecision.Member member) {
-            info = info.withClientId(member.tenant().mountClientId(info.clientId()));
-            client.setMembership(member);
-            // before the claim, which would take over the session
-            Refusal barred = AuthenticationChain.barred(services().hooks(), info);
-            if (barred != null) {
-                refuse(barred);
-                return false;
+        return switch (services().hooks().tenantOf(info, login.by() != null)) {
+            case TenantDecision.None _ -> true;
+            case TenantDecision.Refuse refusal -> {
+                refuse(Refusal.of(new AuthDecision.Deny(refusal.reason(), refusal.reasonString())));
+                yield false;
             }
-        }
-        return true;
+            case TenantDecision.Member member -> {
+                info = info.withClientId(member.tenant().mountClientId(info.clientId()));
+                client.setMembership(member);
+                // before the claim, which would take over the session
+                Refusal barred = AuthenticationChain.barred(services().hooks(), info);
+                if (barred != null) {
+                    refuse(barred);
+                }
+                yield barred == null;
+            }
+        };
     }
 
     /** Replaces the listener's limits by the client's own; false if the client has been refused. */

@@ -122,15 +122,17 @@ final class LinkGuard {
     @Nullable
     Message onDeliver(Message message) {
         Interception answer = link.call(each -> immediate(checked(each.onDeliver(message))), DISCONNECT);
-        if (answer instanceof Interception.Refuse refusal) {
-            if (!refusal.disconnect()) {
-                return null;
+        return switch (answer) {
+            case Interception.Proceed _, Interception.Later _ -> message;
+            case Interception.Replace replacement -> replacement.message();
+            case Interception.Refuse refusal
+            when refusal.disconnect() -> {
+                // a closed connection discards it, so it stays in flight for the next one
+                abort(refusal.reasonString());
+                yield message.withTopic(LinkIds.PREFIX).withPayload(new byte[0]);
             }
-            // a closed connection discards it, so it stays in flight for the next one
-            abort(refusal.reasonString());
-            return message.withTopic(LinkIds.PREFIX).withPayload(new byte[0]);
-        }
-        return answer instanceof Interception.Replace replacement ? replacement.message() : message;
+            case Interception.Refuse _ -> null;
+        };
     }
 
     /** The session detaches in a later task, since it may be in the middle of a write. */

@@ -192,28 +192,30 @@ final class PublishFlow {
 
     private void receiveFromLink(LinkGuard link, Message message, int packetId) {
         Interception answer = link.onPublish(message);
-        if (answer instanceof Interception.Proceed) {
-            check(message, packetId);
-        } else if (answer instanceof Interception.Replace replacement) {
-            Message next = replacement.message();
-            check(next.number() == message.number() ? next : next.withNumber(message.number()), packetId);
-        } else if (answer instanceof Interception.Later later) {
-            Runnable again = () -> {
-                client.release(Hold.ANSWER);
-                if (client.isOpen()) {
-                    receiveFromLink(link, message, packetId);
-                }
-            };
-            client.hold(Hold.ANSWER);
-            PluginAnswers.on(context.loop(), later.stage(), value -> again.run(), failure -> again.run());
-        } else if (answer instanceof Interception.Refuse refusal
-                && refusal.reason().isError()) {
-            refuse(new Incoming(message, message.qos(), packetId, NOW), refusal);
-        } else {
-            if (message.qos() == QoS.EXACTLY_ONCE) {
-                session.unreleased().add(packetId);
+        switch (answer) {
+            case Interception.Proceed _ -> check(message, packetId);
+            case Interception.Replace replacement -> {
+                Message next = replacement.message();
+                check(next.number() == message.number() ? next : next.withNumber(message.number()), packetId);
             }
-            routing.acknowledge(message.qos(), packetId, ReasonCode.SUCCESS, null, null);
+            case Interception.Later later -> {
+                Runnable again = () -> {
+                    client.release(Hold.ANSWER);
+                    if (client.isOpen()) {
+                        receiveFromLink(link, message, packetId);
+                    }
+                };
+                client.hold(Hold.ANSWER);
+                PluginAnswers.on(context.loop(), later.stage(), value -> again.run(), failure -> again.run());
+            }
+            case Interception.Refuse refusal
+            when refusal.reason().isError() -> refuse(new Incoming(message, message.qos(), packetId, NOW), refusal);
+            case Interception.Refuse _ -> {
+                if (message.qos() == QoS.EXACTLY_ONCE) {
+                    session.unreleased().add(packetId);
+                }
+                routing.acknowledge(message.qos(), packetId, ReasonCode.SUCCESS, null, null);
+            }
         }
     }
 
@@ -255,14 +257,17 @@ final class PublishFlow {
         Incoming current = incoming;
         for (int i = from; i < interceptors.length; i++) {
             Interception answer = checked(current.message(), ask(interceptors[i], current.message()));
-            if (answer instanceof Interception.Replace replacement) {
-                current = current.with(replacement.message());
-            } else if (answer instanceof Interception.Refuse refusal) {
-                refuse(current, refusal);
-                return;
-            } else if (answer instanceof Interception.Later later) {
-                waitFor(later, current, interceptors, i, interceptors[i].deadline());
-                return;
+            switch (answer) {
+                case Interception.Proceed _ -> {}
+                case Interception.Replace replacement -> current = current.with(replacement.message());
+                case Interception.Refuse refusal -> {
+                    refuse(current, refusal);
+                    return;
+                }
+                case Interception.Later later -> {
+                    waitFor(later, current, interceptors, i, interceptors[i].deadline());
+                    return;
+                }
             }
         }
         authorize(current);
@@ -311,14 +316,12 @@ final class PublishFlow {
             long deadline) {
         client.release(Hold.ANSWER);
         Interception answer = checked(incoming.message(), given);
-        if (answer instanceof Interception.Refuse refusal) {
-            refuse(incoming, refusal);
-        } else if (answer instanceof Interception.Replace replacement) {
-            intercept(incoming.with(replacement.message()), interceptors, asked + 1);
-        } else if (answer instanceof Interception.Later again) {
-            waitFor(again, incoming, interceptors, asked, deadline);
-        } else {
-            intercept(incoming, interceptors, asked + 1);
+        switch (answer) {
+            case Interception.Refuse refusal -> refuse(incoming, refusal);
+            case Interception.Replace replacement ->
+                intercept(incoming.with(replacement.message()), interceptors, asked + 1);
+            case Interception.Later again -> waitFor(again, incoming, interceptors, asked, deadline);
+            case Interception.Proceed _ -> intercept(incoming, interceptors, asked + 1);
         }
     }
 

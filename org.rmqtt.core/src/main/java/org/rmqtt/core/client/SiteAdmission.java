@@ -56,12 +56,11 @@ final class SiteAdmission {
     /** Null if the site may connect. */
     @Nullable
     Refusal refusal() {
-        if (claim == null) {
-            return LinkGuard.UNAVAILABLE;
-        }
-        return claim instanceof SiteClaim.Refuse refusal
-                ? new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, refusal.reason())
-                : null;
+        return switch (claim) {
+            case null -> LinkGuard.UNAVAILABLE;
+            case SiteClaim.Accept _ -> null;
+            case SiteClaim.Refuse refusal -> new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, refusal.reason());
+        };
     }
 
     /** What is stored of the CONNECT, with the site as the holder. */

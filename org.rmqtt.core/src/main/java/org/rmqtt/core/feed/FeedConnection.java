@@ -328,13 +328,15 @@ class FeedConnection extends InnerConnection {
         isAsking = false;
         boolean wasChanging = isChanging;
         isChanging = false;
-        if (packet instanceof SubAck answer && answer.reasons().stream().noneMatch(ReasonCode::isError)) {
-            isSubscribed = true;
-            whenChanged.run();
-        } else if (wasChanging
-                && packet instanceof UnsubAck answer
-                && answer.reasons().stream().noneMatch(ReasonCode::isError)) {
-            whenChanged.run();
+        switch (packet) {
+            case SubAck answer
+            when answer.reasons().stream().noneMatch(ReasonCode::isError) -> {
+                isSubscribed = true;
+                whenChanged.run();
+            }
+            case UnsubAck answer
+            when wasChanging && answer.reasons().stream().noneMatch(ReasonCode::isError) -> whenChanged.run();
+            default -> {}
         }
     }
 

@@ -47,7 +47,11 @@ public sealed interface SessionKind {
 
     /** Whether it is an internal session that serves one node, and so is of no use elsewhere while that node is up. */
     default boolean isBoundToNode() {
-        return this instanceof Feed feed ? feed.node() != 0 : isInternal();
+        return switch (this) {
+            case Client _ -> false;
+            case Service _ -> true;
+            case Feed feed -> feed.node() != 0;
+        };
     }
 
     /**

@@ -30,12 +30,12 @@ public final class HookResults {
     /** The result of a publish interceptor. The caller rejects an invalid topic, which the publisher may have caused. */
     public static Interception interception(Interception result) {
         require(result != null, "null");
-        if (result instanceof Interception.Replace replacement) {
-            require(replacement.message() != null, "a replacement without a message");
-        } else if (result instanceof Interception.Refuse refusal) {
-            require(refusal.reason() != null, "a refusal without a reason code");
-        } else if (result instanceof Interception.Later later) {
-            require(later.stage() != null, "no stage");
+        switch (result) {
+            case Interception.Proceed _ -> {}
+            case Interception.Replace replacement ->
+                require(replacement.message() != null, "a replacement without a message");
+            case Interception.Refuse refusal -> require(refusal.reason() != null, "a refusal without a reason code");
+            case Interception.Later later -> require(later.stage() != null, "no stage");
         }
         return result;
     }

@@ -69,18 +69,21 @@ public final class BrokerMessages {
         }
 
         private void settle(int index, Message message, Interception answer, long deadline) {
-            if (answer instanceof Interception.Refuse refusal) {
-                context.counters().add(Counter.DROPPED_REFUSED);
-                rejected.accept(Objects.requireNonNullElse(
-                        refusal.reasonString(), refusal.reason().text()));
-            } else if (answer instanceof Interception.Replace replacement) {
-                ask(index + 1, replacement.message().withTopic(message.topic()).withNumber(message.number()));
-            } else if (answer instanceof Interception.Later later) {
-                interceptors[index]
-                        .await(later.stage(), deadline, HookResults::interception, Interception.PROCEED)
-                        .thenAccept(value -> context.loop().execute(() -> settle(index, message, value, deadline)));
-            } else {
-                ask(index + 1, message);
+            switch (answer) {
+                case Interception.Refuse refusal -> {
+                    context.counters().add(Counter.DROPPED_REFUSED);
+                    rejected.accept(Objects.requireNonNullElse(
+                            refusal.reasonString(), refusal.reason().text()));
+                }
+                case Interception.Replace replacement ->
+                    ask(
+                            index + 1,
+                            replacement.message().withTopic(message.topic()).withNumber(message.number()));
+                case Interception.Later later ->
+                    interceptors[index]
+                            .await(later.stage(), deadline, HookResults::interception, Interception.PROCEED)
+                            .thenAccept(value -> context.loop().execute(() -> settle(index, message, value, deadline)));
+                case Interception.Proceed _ -> ask(index + 1, message);
             }
         }
     }

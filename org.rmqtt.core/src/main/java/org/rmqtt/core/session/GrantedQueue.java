@@ -227,19 +227,23 @@ public final class GrantedQueue {
                 .submit(
                         command,
                         reply -> session.loop().execute(() -> {
-                            if (reply instanceof CommandReply.Subscribed subscribed) {
-                                session.setSubscriptions(subscribed.total());
-                                unconfirmedCommands++;
-                                services()
-                                        .cluster()
-                                        .everywhere()
-                                        .whenApplied(subscribed.index(), session.loop(), () -> unconfirmedCommands--);
-                            } else if (reply instanceof CommandReply.Unsubscribed unsubscribed) {
-                                session.setSubscriptions(unsubscribed.total());
-                            } else {
-                                adjusted = null;
-                                isAdjusting = false;
-                                return;
+                            switch (reply) {
+                                case CommandReply.Subscribed subscribed -> {
+                                    session.setSubscriptions(subscribed.total());
+                                    unconfirmedCommands++;
+                                    services()
+                                            .cluster()
+                                            .everywhere()
+                                            .whenApplied(
+                                                    subscribed.index(), session.loop(), () -> unconfirmedCommands--);
+                                }
+                                case CommandReply.Unsubscribed unsubscribed ->
+                                    session.setSubscriptions(unsubscribed.total());
+                                default -> {
+                                    adjusted = null;
+                                    isAdjusting = false;
+                                    return;
+                                }
                             }
                             submit(target, added.subList(adds, added.size()), removed.subList(removes, removed.size()));
                         }));

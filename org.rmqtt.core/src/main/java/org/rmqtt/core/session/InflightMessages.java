@@ -441,14 +441,12 @@ public final class InflightMessages {
 
     /** A packet waits behind earlier ones. If it is an acknowledgement, its message does not time out meanwhile. */
     public void onHeld(MqttPacket packet) {
-        Inflight answered = null;
-        if (packet instanceof PubAck ack) {
-            answered = window.get(ack.packetId());
-        } else if (packet instanceof PubRec rec) {
-            answered = window.get(rec.packetId());
-        } else if (packet instanceof PubComp comp) {
-            answered = window.get(comp.packetId());
-        }
+        Inflight answered = switch (packet) {
+            case PubAck ack -> window.get(ack.packetId());
+            case PubRec rec -> window.get(rec.packetId());
+            case PubComp comp -> window.get(comp.packetId());
+            default -> null;
+        };
         if (answered != null) {
             timers().acknowledged(answered);
         }

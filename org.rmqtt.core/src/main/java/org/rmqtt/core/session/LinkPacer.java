@@ -196,14 +196,16 @@ final class LinkPacer {
         publishers = null;
         isSubmitted = false;
         waiting.forEach(pending -> pending.done(persistence().journal()));
-        if (reply instanceof CommandReply.Subscribed subscribed) {
-            session.setSubscriptions(subscribed.total());
-            if (state != State.PACING) {
-                // a fast subscriber has drained its queue meanwhile
-                commit();
+        switch (reply) {
+            case CommandReply.Subscribed subscribed -> {
+                session.setSubscriptions(subscribed.total());
+                if (state != State.PACING) {
+                    // a fast subscriber has drained its queue meanwhile
+                    commit();
+                }
             }
-        } else if (reply instanceof CommandReply.Unsubscribed unsubscribed) {
-            session.setSubscriptions(unsubscribed.total());
+            case CommandReply.Unsubscribed unsubscribed -> session.setSubscriptions(unsubscribed.total());
+            default -> {}
         }
     }
 

@@ -160,10 +160,10 @@ final class QueueLimit {
         List<PendingMessage> waiting = publishers;
         publishers = null;
         isSubmitted = false;
-        if (reply instanceof CommandReply.Subscribed subscribed) {
-            session().setSubscriptions(subscribed.total());
-        } else if (reply instanceof CommandReply.Unsubscribed unsubscribed) {
-            session().setSubscriptions(unsubscribed.total());
+        switch (reply) {
+            case CommandReply.Subscribed subscribed -> session().setSubscriptions(subscribed.total());
+            case CommandReply.Unsubscribed unsubscribed -> session().setSubscriptions(unsubscribed.total());
+            default -> {}
         }
         if (waiting != null) {
             waiting.forEach(pending -> pending.done(persistence().journal()));

@@ -52,11 +52,14 @@ public final class ReservedAddresses {
                             ? HookResults.interception(interceptor.onPublish(publisher, seen))
                             : Interception.PROCEED,
                     RESERVED);
-            if (answer instanceof Interception.Refuse refusal) {
-                return refusal;
-            }
-            if (answer instanceof Interception.Later) {
-                return RESERVED;
+            switch (answer) {
+                case Interception.Proceed _, Interception.Replace _ -> {}
+                case Interception.Refuse refusal -> {
+                    return refusal;
+                }
+                case Interception.Later _ -> {
+                    return RESERVED;
+                }
             }
         }
         return null;

@@ -301,14 +301,18 @@ final class Listener implements ListenerInfo {
     private BindAddress bind(Channel channel, Terms next) throws IOException {
         BindAddress address = next.settings().socket().address();
         SocketAddress target = ServerChannels.address(loops.mechanism(), address);
-        if (address instanceof BindAddress.Unix unix) {
-            SocketFile.prepare(unix.file());
-            await(bind(channel, target, next));
-            SocketFile.setPermissions(unix.file(), unix.permissions());
-            return unix;
-        }
-        await(bind(channel, target, next));
-        return ((BindAddress.Ip) address).boundAs((InetSocketAddress) channel.localAddress());
+        return switch (address) {
+            case BindAddress.Ip ip -> {
+                await(bind(channel, target, next));
+                yield ip.boundAs((InetSocketAddress) channel.localAddress());
+            }
+            case BindAddress.Unix unix -> {
+                SocketFile.prepare(unix.file());
+                await(bind(channel, target, next));
+                SocketFile.setPermissions(unix.file(), unix.permissions());
+                yield unix;
+            }
+        };
     }
 
     /** The listener of the promise runs on the loop, before the channel reads. */

@@ -41,21 +41,24 @@ final class ServerChannels {
             throw new IllegalStateException(
                     "connections cannot move between io_uring loops; use one loop or another mechanism");
         }
-        if (!(address instanceof BindAddress.Ip ip)) {
-            return switch (mechanism) {
-                case "epoll" -> Epoll.unix();
-                case "io_uring" -> IoUring.unix();
-                default -> new NioServerDomainSocketChannel();
-            };
-        }
-        ServerChannel channel = switch (mechanism) {
-            case "epoll" -> Epoll.create(protocol(ip.family()));
-            case "io_uring" -> IoUring.create();
-            case "nio" -> new NioServerSocketChannel(SelectorProvider.provider(), protocol(ip.family()));
-            default -> throw new IllegalStateException("unsupported I/O mechanism " + mechanism);
+        return switch (address) {
+            case BindAddress.Unix _ ->
+                switch (mechanism) {
+                    case "epoll" -> Epoll.unix();
+                    case "io_uring" -> IoUring.unix();
+                    default -> new NioServerDomainSocketChannel();
+                };
+            case BindAddress.Ip ip -> {
+                ServerChannel channel = switch (mechanism) {
+                    case "epoll" -> Epoll.create(protocol(ip.family()));
+                    case "io_uring" -> IoUring.create();
+                    case "nio" -> new NioServerSocketChannel(SelectorProvider.provider(), protocol(ip.family()));
+                    default -> throw new IllegalStateException("unsupported I/O mechanism " + mechanism);
+                };
+                restrict(channel, ip.family());
+                yield channel;
+            }
         };
-        restrict(channel, ip.family());
-        return channel;
     }
 
     /** The same for UDP. */
@@ -91,12 +94,13 @@ final class ServerChannels {
 
     /** The address in the form that the channels of a mechanism accept. */
     static SocketAddress address(String mechanism, BindAddress address) {
-        if (address instanceof BindAddress.Unix unix) {
-            return mechanism.equals("nio")
-                    ? UnixDomainSocketAddress.of(unix.file())
-                    : new DomainSocketAddress(unix.file().toString());
-        }
-        return ((BindAddress.Ip) address).address();
+        return switch (address) {
+            case BindAddress.Unix unix ->
+                mechanism.equals("nio")
+                        ? UnixDomainSocketAddress.of(unix.file())
+                        : new DomainSocketAddress(unix.file().toString());
+            case BindAddress.Ip ip -> ip.address();
+        };
     }
 
     /** Makes a UDP channel report the address that each datagram was sent to, where the mechanism can. */

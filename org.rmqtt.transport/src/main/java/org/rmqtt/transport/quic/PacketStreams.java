@@ -12,7 +12,13 @@ import java.util.Queue;
 import java.util.stream.Stream;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.packet.Auth;
+import org.rmqtt.api.packet.ConnAck;
+import org.rmqtt.api.packet.Connect;
+import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.PingReq;
+import org.rmqtt.api.packet.PingResp;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
@@ -77,18 +83,28 @@ final class PacketStreams implements StreamChooser {
         if (--origin[1] == 0) {
             origins.remove();
         }
-        if (packet instanceof Publish publish) {
-            asked(publish.packetId(), stream);
-        } else if (packet instanceof PubRel release) {
-            asked(release.packetId(), stream);
-        } else if (packet instanceof PubRec receipt) {
-            asked(OURS + receipt.packetId(), stream);
-        } else if (packet instanceof Subscribe subscribe) {
-            asked(subscribe.packetId(), stream);
-            subscribe.entries().forEach(entry -> bind(entry.filter(), stream));
-        } else if (packet instanceof Unsubscribe unsubscribe) {
-            asked(unsubscribe.packetId(), stream);
-            unsubscribe.filters().forEach(filter -> bind(filter, 0));
+        switch (packet) {
+            case Publish publish -> asked(publish.packetId(), stream);
+            case PubRel release -> asked(release.packetId(), stream);
+            case PubRec receipt -> asked(OURS + receipt.packetId(), stream);
+            case Subscribe subscribe -> {
+                asked(subscribe.packetId(), stream);
+                subscribe.entries().forEach(entry -> bind(entry.filter(), stream));
+            }
+            case Unsubscribe unsubscribe -> {
+                asked(unsubscribe.packetId(), stream);
+                unsubscribe.filters().forEach(filter -> bind(filter, 0));
+            }
+            case PubAck _,
+                    PubComp _,
+                    PingReq _,
+                    Connect _,
+                    Disconnect _,
+                    Auth _,
+                    ConnAck _,
+                    SubAck _,
+                    UnsubAck _,
+                    PingResp _ -> {}
         }
     }
 
@@ -113,18 +129,23 @@ final class PacketStreams implements StreamChooser {
     }
 
     private static int questionOf(MqttPacket packet) {
-        if (packet instanceof PubAck answer) {
-            return answer.packetId();
-        } else if (packet instanceof PubRec answer) {
-            return answer.packetId();
-        } else if (packet instanceof PubComp answer) {
-            return answer.packetId();
-        } else if (packet instanceof SubAck answer) {
-            return answer.packetId();
-        } else if (packet instanceof UnsubAck answer) {
-            return answer.packetId();
-        }
-        return packet instanceof PubRel answer ? OURS + answer.packetId() : 0;
+        return switch (packet) {
+            case PubAck answer -> answer.packetId();
+            case PubRec answer -> answer.packetId();
+            case PubComp answer -> answer.packetId();
+            case SubAck answer -> answer.packetId();
+            case UnsubAck answer -> answer.packetId();
+            case PubRel answer -> OURS + answer.packetId();
+            case Publish _,
+                    PingResp _,
+                    ConnAck _,
+                    Disconnect _,
+                    Auth _,
+                    Connect _,
+                    Subscribe _,
+                    Unsubscribe _,
+                    PingReq _ -> 0;
+        };
     }
 
     @Override

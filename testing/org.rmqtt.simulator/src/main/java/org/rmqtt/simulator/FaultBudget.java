@@ -54,18 +54,23 @@ final class FaultBudget {
      * until it has, but the broker rightly reports that it continues with untrusted records, or that it has none.
      */
     private void expectSalvages(Command command) {
-        if (command instanceof Command.Claim claim && !isDiskRepaired()) {
-            InboxPlace place = place(claim.clientId());
-            if (place != null && place.isAsBegun() && place.copies().equals(List.of(lostDisk))) {
-                cluster.expectSalvage(claim.clientId(), true);
-            }
-        } else if (command instanceof Command.Keep keep) {
-            for (Command.Inbox inbox : keep.inboxes()) {
-                InboxPlace place = place(inbox.clientId());
-                if (place != null && place.copies().size() > 1) {
-                    cluster.expectSalvage(inbox.clientId(), false);
+        switch (command) {
+            case Command.Claim claim
+            when !isDiskRepaired() -> {
+                InboxPlace place = place(claim.clientId());
+                if (place != null && place.isAsBegun() && place.copies().equals(List.of(lostDisk))) {
+                    cluster.expectSalvage(claim.clientId(), true);
                 }
             }
+            case Command.Keep keep -> {
+                for (Command.Inbox inbox : keep.inboxes()) {
+                    InboxPlace place = place(inbox.clientId());
+                    if (place != null && place.copies().size() > 1) {
+                        cluster.expectSalvage(inbox.clientId(), false);
+                    }
+                }
+            }
+            default -> {}
         }
     }
 

@@ -53,21 +53,23 @@ public final class PresenceCheck {
 
     private void onEvent(Map<String, Status> own, BrokerEvent event) {
         Status last = own.getOrDefault(event.clientId(), new Status(0, false));
-        if (event instanceof ClientConnected connected) {
-            require(!last.isOnline(), "connected twice", event);
-            require(connected.connectionNumber() > last.number(), "the number has not grown", event);
-            own.put(event.clientId(), merge(event, new Status(connected.connectionNumber(), true)));
-        } else if (event instanceof ClientDisconnected ended) {
-            Status status = merge(event, new Status(ended.connectionNumber(), false));
-            if (ended.failedNode() == 0) {
-                require(
-                        last.equals(new Status(ended.connectionNumber(), true)),
-                        "disconnected, but not connected",
-                        event);
-                own.put(event.clientId(), status);
+        switch (event) {
+            case ClientConnected connected -> {
+                require(!last.isOnline(), "connected twice", event);
+                require(connected.connectionNumber() > last.number(), "the number has not grown", event);
+                own.put(event.clientId(), merge(event, new Status(connected.connectionNumber(), true)));
             }
-        } else {
-            require(!last.isOnline(), "a session begins or ends during a connection", event);
+            case ClientDisconnected ended -> {
+                Status status = merge(event, new Status(ended.connectionNumber(), false));
+                if (ended.failedNode() == 0) {
+                    require(
+                            last.equals(new Status(ended.connectionNumber(), true)),
+                            "disconnected, but not connected",
+                            event);
+                    own.put(event.clientId(), status);
+                }
+            }
+            default -> require(!last.isOnline(), "a session begins or ends during a connection", event);
         }
     }
 

@@ -198,14 +198,18 @@ public final class Simulation {
     /** The nodes learn of a command at different times, their loops later still, and clients act meanwhile. */
     private void stirAt(Command command) {
         SimNode node = dice.pick(cluster.nodes());
-        if (command instanceof Command.NodeUp || command instanceof Command.NodeDown) {
-            workload.stir(10);
-        } else if (command instanceof Command.Keep keep
-                && dice.oneIn(keep.copies().size() == 1 ? 2 : 10)) {
-            node = cluster.node(keep.origin().id());
-            workload.bounce(dice.pick(keep.inboxes()).clientId(), node);
-        } else if (!dice.oneIn(10)) {
-            return;
+        switch (command) {
+            case Command.NodeUp _, Command.NodeDown _ -> workload.stir(10);
+            case Command.Keep keep
+            when dice.oneIn(keep.copies().size() == 1 ? 2 : 10) -> {
+                node = cluster.node(keep.origin().id());
+                workload.bounce(dice.pick(keep.inboxes()).clientId(), node);
+            }
+            default -> {
+                if (!dice.oneIn(10)) {
+                    return;
+                }
+            }
         }
         if (stallsAtCommits) {
             stall(node, 300);

@@ -97,12 +97,11 @@ final class Timeline implements FaultTimeline {
     }
 
     private void onCommit(Command command) {
-        if (command instanceof Command.NodeUp up) {
-            add(Event.FAILURE, up.nodeId());
-        } else if (command instanceof Command.NodeDown down) {
-            add(Event.FAILURE, down.node().id());
-        } else if (command instanceof Command.NodeLeft left) {
-            add(Event.FAILURE, left.node().id());
+        switch (command) {
+            case Command.NodeUp up -> add(Event.FAILURE, up.nodeId());
+            case Command.NodeDown down -> add(Event.FAILURE, down.node().id());
+            case Command.NodeLeft left -> add(Event.FAILURE, left.node().id());
+            default -> {}
         }
     }
 

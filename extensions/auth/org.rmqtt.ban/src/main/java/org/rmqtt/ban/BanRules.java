@@ -70,15 +70,14 @@ final class BanRules implements BrokerListener {
         if (client.connection().isInner() || exempt.stream().anyMatch(network -> network.contains(client.address()))) {
             return;
         }
-        if (event instanceof BrokerEvent.ClientConnected) {
-            if (!LinkIds.isLink(client.clientId())) {
-                flapping.count(client, event.timeMillis());
-            }
-        } else if (!(event instanceof BrokerEvent.ConnectRefused refused)) {
-            connects.count(client, event.timeMillis());
-        } else if (refused.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD
-                || refused.reason() == ReasonCode.NOT_AUTHORIZED) {
-            failedLogins.count(client, event.timeMillis());
+        switch (event) {
+            case BrokerEvent.ConnectReceived _ -> connects.count(client, event.timeMillis());
+            case BrokerEvent.ClientConnected _
+            when !LinkIds.isLink(client.clientId()) -> flapping.count(client, event.timeMillis());
+            case BrokerEvent.ConnectRefused refused
+            when refused.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD
+                    || refused.reason() == ReasonCode.NOT_AUTHORIZED -> failedLogins.count(client, event.timeMillis());
+            default -> {}
         }
     }
 

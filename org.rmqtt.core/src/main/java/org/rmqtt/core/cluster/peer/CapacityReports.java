@@ -32,13 +32,13 @@ final class CapacityReports {
     private void flush() {
         SettledProto.Builder report = SettledProto.newBuilder();
         changes.forEach((resource, capacity) -> {
-            if (resource instanceof Resource.GroupMember member) {
-                report.addRooms(MemberRoomProto.newBuilder()
-                        .setClientId(member.clientId())
-                        .setFilter(member.filter())
-                        .setFull(capacity != Capacity.AVAILABLE));
-            } else {
-                report.setStorage(encode(capacity));
+            switch (resource) {
+                case Resource.GroupMember member ->
+                    report.addRooms(MemberRoomProto.newBuilder()
+                            .setClientId(member.clientId())
+                            .setFilter(member.filter())
+                            .setFull(capacity != Capacity.AVAILABLE));
+                case Resource.Storage _ -> report.setStorage(encode(capacity));
             }
         });
         changes.clear();

@@ -35,20 +35,20 @@ public final class Weight {
 
     /** A decoded packet of a client. */
     public static long ofPacket(MqttPacket packet) {
-        if (packet instanceof Publish publish) {
-            return of(publish.topic(), publish.payload(), publish.properties());
-        } else if (packet instanceof Subscribe subscribe) {
-            return ofRequest(subscribe.properties())
-                    + subscribe.entries().stream()
-                            .mapToLong(entry -> PROPERTIES + of(entry.filter()))
-                            .sum();
-        } else if (packet instanceof Unsubscribe unsubscribe) {
-            return ofRequest(unsubscribe.properties())
-                    + unsubscribe.filters().stream().mapToLong(Weight::of).sum();
-        } else if (packet instanceof PubRel release) {
-            return ofRequest(release.properties());
-        }
-        return packet instanceof Auth auth ? ofRequest(auth.properties()) : OBJECTS;
+        return switch (packet) {
+            case Publish publish -> of(publish.topic(), publish.payload(), publish.properties());
+            case Subscribe subscribe ->
+                ofRequest(subscribe.properties())
+                        + subscribe.entries().stream()
+                                .mapToLong(entry -> PROPERTIES + of(entry.filter()))
+                                .sum();
+            case Unsubscribe unsubscribe ->
+                ofRequest(unsubscribe.properties())
+                        + unsubscribe.filters().stream().mapToLong(Weight::of).sum();
+            case PubRel release -> ofRequest(release.properties());
+            case Auth auth -> ofRequest(auth.properties());
+            default -> OBJECTS;
+        };
     }
 
     private static long ofRequest(PropertySet properties) {

@@ -5,15 +5,20 @@ import org.rmqtt.api.connection.Negotiated;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.packet.Auth;
 import org.rmqtt.api.packet.ConnAck;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.PingReq;
 import org.rmqtt.api.packet.PingResp;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
+import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.packet.SubAck;
+import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.UnsubAck;
+import org.rmqtt.api.packet.Unsubscribe;
 
 /** Encodes every packet that a server sends except PUBLISH. Stateless and thread-safe. */
 public final class PacketEncoder {
@@ -31,33 +36,34 @@ public final class PacketEncoder {
      * @throws IllegalArgumentException if a server never sends such a packet
      */
     public static boolean encode(MqttPacket packet, MqttVersion version, Negotiated client, ByteBuf out) {
-        if (packet instanceof PubAck ack) {
-            return AckEncoder.encode(0x40, ack.packetId(), ack.reason(), ack.properties(), version, client, out);
-        } else if (packet instanceof PubRec rec) {
-            return AckEncoder.encode(0x50, rec.packetId(), rec.reason(), rec.properties(), version, client, out);
-        } else if (packet instanceof PubRel rel) {
-            return AckEncoder.encode(0x62, rel.packetId(), rel.reason(), rel.properties(), version, client, out);
-        } else if (packet instanceof PubComp comp) {
-            return AckEncoder.encode(0x70, comp.packetId(), comp.reason(), comp.properties(), version, client, out);
-        } else if (packet instanceof PingResp) {
-            out.writeShort(PINGRESP);
-            return true;
-        } else if (packet instanceof ConnAck ack) {
-            return version.isV5() ? ConnAckV5Encoder.encode(ack, client, out) : ConnAckV3Encoder.encode(ack, out);
-        } else if (packet instanceof SubAck ack) {
-            return version.isV5()
-                    ? SubAckV5Encoder.encode(0x90, ack.packetId(), ack.reasons(), ack.properties(), client, out)
-                    : SubAckV3Encoder.encode(ack, out);
-        } else if (packet instanceof UnsubAck ack) {
-            return version.isV5()
-                    ? SubAckV5Encoder.encode(0xB0, ack.packetId(), ack.reasons(), ack.properties(), client, out)
-                    : UnsubAckV3Encoder.encode(ack, out);
-        } else if (packet instanceof Disconnect disconnect) {
-            return version.isV5() && ReasonEncoder.disconnect(disconnect, client, out);
-        } else if (packet instanceof Auth auth) {
-            return version.isV5() && ReasonEncoder.auth(auth, client, out);
-        }
-        throw new IllegalArgumentException(
-                "a server does not send " + packet.getClass().getSimpleName());
+        return switch (packet) {
+            case PubAck ack ->
+                AckEncoder.encode(0x40, ack.packetId(), ack.reason(), ack.properties(), version, client, out);
+            case PubRec rec ->
+                AckEncoder.encode(0x50, rec.packetId(), rec.reason(), rec.properties(), version, client, out);
+            case PubRel rel ->
+                AckEncoder.encode(0x62, rel.packetId(), rel.reason(), rel.properties(), version, client, out);
+            case PubComp comp ->
+                AckEncoder.encode(0x70, comp.packetId(), comp.reason(), comp.properties(), version, client, out);
+            case PingResp _ -> {
+                out.writeShort(PINGRESP);
+                yield true;
+            }
+            case ConnAck ack ->
+                version.isV5() ? ConnAckV5Encoder.encode(ack, client, out) : ConnAckV3Encoder.encode(ack, out);
+            case SubAck ack ->
+                version.isV5()
+                        ? SubAckV5Encoder.encode(0x90, ack.packetId(), ack.reasons(), ack.properties(), client, out)
+                        : SubAckV3Encoder.encode(ack, out);
+            case UnsubAck ack ->
+                version.isV5()
+                        ? SubAckV5Encoder.encode(0xB0, ack.packetId(), ack.reasons(), ack.properties(), client, out)
+                        : UnsubAckV3Encoder.encode(ack, out);
+            case Disconnect disconnect -> version.isV5() && ReasonEncoder.disconnect(disconnect, client, out);
+            case Auth auth -> version.isV5() && ReasonEncoder.auth(auth, client, out);
+            case Publish _, Connect _, Subscribe _, Unsubscribe _, PingReq _ ->
+                throw new IllegalArgumentException(
+                        "a server does not send " + packet.getClass().getSimpleName());
+        };
     }
 }

@@ -137,23 +137,21 @@ public final class ReferenceTable {
     }
 
     private static String allowed(ValueType type) {
-        if (type instanceof ValueType.Whole whole) {
-            return whole.min() + " to " + whole.max();
-        } else if (type instanceof ValueType.Limit limit) {
-            return limit.min() + " or more";
-        } else if (type instanceof ValueType.Duration duration) {
-            return "duration, " + duration.min() + " to " + duration.max();
-        } else if (type instanceof ValueType.Size size) {
-            return "size, " + size.min() + " to " + size.max() + (size.orZero() ? ", or 0" : "");
-        } else if (type instanceof ValueType.OneOf choice) {
-            return codes(choice.words());
-        } else if (type instanceof ValueType.Rate) {
-            return "rate";
-        } else if (type instanceof ValueType.Address) {
-            return "`host:port`";
-        } else if (type instanceof ValueType.SocketAddress) {
-            return "`host:port` or `unix:path`";
-        }
-        return type.allowed().replaceFirst("^an? ", "");
+        return switch (type) {
+            case ValueType.Whole whole -> whole.min() + " to " + whole.max();
+            case ValueType.Limit limit -> limit.min() + " or more";
+            case ValueType.Duration duration -> "duration, " + duration.min() + " to " + duration.max();
+            case ValueType.Size size -> "size, " + size.min() + " to " + size.max() + (size.orZero() ? ", or 0" : "");
+            case ValueType.OneOf choice -> codes(choice.words());
+            case ValueType.Rate _ -> "rate";
+            case ValueType.Address _ -> "`host:port`";
+            case ValueType.SocketAddress _ -> "`host:port` or `unix:path`";
+            case ValueType.Text _,
+                    ValueType.Flag _,
+                    ValueType.Decimal _,
+                    ValueType.Url _,
+                    ValueType.Texts _,
+                    ValueType.Choices _ -> type.allowed().replaceFirst("^an? ", "");
+        };
     }
 }

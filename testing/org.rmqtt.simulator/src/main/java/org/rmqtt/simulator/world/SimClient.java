@@ -20,11 +20,13 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.Auth;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.PingReq;
+import org.rmqtt.api.packet.PingResp;
 import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
@@ -35,6 +37,7 @@ import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.packet.SubAck;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.UnsubAck;
+import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.simulator.kernel.Dice;
@@ -669,11 +672,17 @@ public final class SimClient {
 
     private void note(String direction, MqttPacket packet) {
         if (cluster.isNarrated()) {
-            String what = packet instanceof Publish publish
-                    ? "PUBLISH %d q%d %s '%s'"
+            String what = switch (packet) {
+                case Publish publish ->
+                    "PUBLISH %d q%d %s '%s'"
                             .formatted(
-                                    publish.packetId(), publish.qos().value(), publish.topic(), text(publish.payload()))
-                    : packet instanceof Connect ? "CONNECT " + (visits.size() - 1) : packet.toString();
+                                    publish.packetId(),
+                                    publish.qos().value(),
+                                    publish.topic(),
+                                    text(publish.payload()));
+                case Connect _ -> "CONNECT " + (visits.size() - 1);
+                default -> packet.toString();
+            };
             cluster.note(id + direction + "node" + visit().node + " " + what);
         }
     }
@@ -704,30 +713,31 @@ public final class SimClient {
         note(" <- ", packet);
         cluster.scheduler()
                 .trace(id.hashCode() * 31L + packet.getClass().getSimpleName().hashCode());
-        if (packet instanceof ConnAck connAck) {
-            onConnAck(connAck);
-        } else if (packet instanceof Publish publish) {
-            onPublish(publish, delayMillis);
-        } else if (packet instanceof SubAck ack) {
-            subAcks.add(ack.packetId());
-            onSubscriptionAnswer(ack.reasons(), subscriptions::onSubAck);
-        } else if (packet instanceof UnsubAck ack) {
-            onSubscriptionAnswer(ack.reasons(), subscriptions::onUnsubAck);
-        } else if (packet instanceof PubAck ack && LinkIds.isLink(id) && !inFlight.containsKey(ack.packetId())) {
-            heartbeats++;
-        } else if (packet instanceof PubAck ack) {
-            onAnswer(expected(ack.packetId(), QoS.AT_LEAST_ONCE).publication, ack.reason());
-            inFlight.remove(ack.packetId());
-        } else if (packet instanceof PubRec rec) {
-            onPubRec(rec);
-        } else if (packet instanceof PubComp comp) {
-            inFlight.computeIfPresent(comp.packetId(), (packetId, sent) -> sent.isReleased ? null : sent);
-        } else if (packet instanceof PubRel rel) {
-            unreleased.remove(rel.packetId());
-            unsentPubComps.add(new PubComp(rel.packetId()));
-            sendPubComps();
-        } else if (packet instanceof Disconnect disconnect && BLAMING.contains(disconnect.reason())) {
-            throw new AssertionError("wrongly disconnected: " + id + " got " + disconnect);
+        switch (packet) {
+            case ConnAck connAck -> onConnAck(connAck);
+            case Publish publish -> onPublish(publish, delayMillis);
+            case SubAck ack -> {
+                subAcks.add(ack.packetId());
+                onSubscriptionAnswer(ack.reasons(), subscriptions::onSubAck);
+            }
+            case UnsubAck ack -> onSubscriptionAnswer(ack.reasons(), subscriptions::onUnsubAck);
+            case PubAck ack when LinkIds.isLink(id) && !inFlight.containsKey(ack.packetId()) -> heartbeats++;
+            case PubAck ack -> {
+                onAnswer(expected(ack.packetId(), QoS.AT_LEAST_ONCE).publication, ack.reason());
+                inFlight.remove(ack.packetId());
+            }
+            case PubRec rec -> onPubRec(rec);
+            case PubComp comp ->
+                inFlight.computeIfPresent(comp.packetId(), (packetId, sent) -> sent.isReleased ? null : sent);
+            case PubRel rel -> {
+                unreleased.remove(rel.packetId());
+                unsentPubComps.add(new PubComp(rel.packetId()));
+                sendPubComps();
+            }
+            case Disconnect disconnect
+            when BLAMING.contains(disconnect.reason()) ->
+                throw new AssertionError("wrongly disconnected: " + id + " got " + disconnect);
+            case Disconnect _, PingResp _, Auth _, Connect _, Subscribe _, Unsubscribe _, PingReq _ -> {}
         }
         pump();
     }

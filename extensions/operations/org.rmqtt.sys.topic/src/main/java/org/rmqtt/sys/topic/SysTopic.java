@@ -206,16 +206,17 @@ public final class SysTopic implements BrokerListener, PluginFigures {
     }
 
     private static String what(BrokerEvent event) {
-        if (event instanceof BrokerEvent.ClientConnected) {
-            return "/connected";
-        } else if (event instanceof BrokerEvent.ClientDisconnected) {
-            return "/disconnected";
-        } else if (event instanceof BrokerEvent.SessionCreated) {
-            return "/created";
-        } else if (event instanceof BrokerEvent.SessionTerminated) {
-            return "/terminated";
-        }
-        return event instanceof BrokerEvent.SessionSubscribed ? "/subscribed" : "/unsubscribed";
+        return switch (event) {
+            case BrokerEvent.ClientConnected _ -> "/connected";
+            case BrokerEvent.ClientDisconnected _ -> "/disconnected";
+            case BrokerEvent.SessionCreated _ -> "/created";
+            case BrokerEvent.SessionTerminated _ -> "/terminated";
+            case BrokerEvent.SessionSubscribed _ -> "/subscribed";
+            case BrokerEvent.SessionUnsubscribed _ -> "/unsubscribed";
+            default ->
+                throw new IllegalArgumentException(
+                        "no $SYS topic for " + event.getClass().getSimpleName());
+        };
     }
 
     /** A client identifier may have characters that a topic name must not have [MQTT5-3.3.2-2]. */

@@ -154,16 +154,17 @@ public final class AccessActions {
     }
 
     private static Subject inTenant(ClientInfo client, TenantDecision decision) {
-        if (decision instanceof TenantDecision.Member member) {
-            return new Subject(client.withClientId(member.tenant().mountClientId(client.clientId())), false, null);
-        }
-        return new Subject(
-                client,
-                false,
-                decision instanceof TenantDecision.Refuse refusal
-                        ? "its CONNECT would be refused: " + refusal.reasonString() + "; a tenant's client is named "
-                                + Tenant.ROOT + "{tenant}/{clientid}"
-                        : null);
+        return switch (decision) {
+            case TenantDecision.Member member ->
+                new Subject(client.withClientId(member.tenant().mountClientId(client.clientId())), false, null);
+            case TenantDecision.Refuse refusal ->
+                new Subject(
+                        client,
+                        false,
+                        "its CONNECT would be refused: " + refusal.reasonString() + "; a tenant's client is named "
+                                + Tenant.ROOT + "{tenant}/{clientid}");
+            case TenantDecision.None _ -> new Subject(client, false, null);
+        };
     }
 
     /** The verdict that the {@linkplain #subject subject} of a question would get. */

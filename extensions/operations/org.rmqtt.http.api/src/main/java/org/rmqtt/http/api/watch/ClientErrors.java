@@ -26,13 +26,13 @@ public final class ClientErrors implements BrokerListener {
 
     @Override
     public void onEvent(BrokerEvent event) {
-        if (event instanceof BrokerEvent.ConnectRefused e) {
-            add(e, "CONNECT refused: " + e.reason().text(), e.detail());
-        } else if (event instanceof BrokerEvent.ClientDisconnected e
-                && e.reason().isError()) {
-            add(e, "disconnected: " + e.reason().text(), e.detail());
-        } else if (event instanceof BrokerEvent.AccessDenied e) {
-            add(e, e.action() + " to " + e.topic() + " denied", e.reason());
+        switch (event) {
+            case BrokerEvent.ConnectRefused e ->
+                add(e, "CONNECT refused: " + e.reason().text(), e.detail());
+            case BrokerEvent.ClientDisconnected e
+            when e.reason().isError() -> add(e, "disconnected: " + e.reason().text(), e.detail());
+            case BrokerEvent.AccessDenied e -> add(e, e.action() + " to " + e.topic() + " denied", e.reason());
+            default -> {}
         }
     }
 

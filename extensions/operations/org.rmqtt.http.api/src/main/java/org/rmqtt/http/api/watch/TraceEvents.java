@@ -74,13 +74,15 @@ public final class TraceEvents implements Traces.Sink {
     }
 
     private String detail(BrokerEvent event) {
-        if (event instanceof BrokerEvent.MessagePublished e) {
-            return e.hasSubscribers() ? "" : "no subscribers";
-        }
-        if (event instanceof BrokerEvent.OfMessage) {
-            return event instanceof BrokerEvent.MessageDropped e ? e.reason().text() : "";
-        }
-        Map<String, Object> fields = EventFields.of(node, event);
+        return switch (event) {
+            case BrokerEvent.MessagePublished e -> e.hasSubscribers() ? "" : "no subscribers";
+            case BrokerEvent.MessageDropped e -> e.reason().text();
+            case BrokerEvent.OfMessage _ -> "";
+            case BrokerEvent.OfClient _, BrokerEvent.SessionTerminated _ -> detailOf(EventFields.of(node, event));
+        };
+    }
+
+    private static String detailOf(Map<String, Object> fields) {
         return Stream.of("reason", "conn_ack", "ipaddress")
                 .map(fields::get)
                 .filter(Objects::nonNull)

@@ -44,16 +44,17 @@ record TraceFilter(String clientId, Network network, String topics) implements P
     }
 
     private static Optional<InetAddress> address(BrokerEvent event) {
-        ClientInfo client = null;
-        if (event instanceof BrokerEvent.MessagePublished e) {
-            return Optional.ofNullable(e.message().origin().remoteAddress()).map(TraceFilter::host);
-        } else if (event instanceof BrokerEvent.OfClient e) {
-            client = e.client();
-        } else if (event instanceof BrokerEvent.MessageDropped e) {
-            client = e.client();
-        } else if (event instanceof BrokerEvent.MessageQueued e) {
-            client = e.client();
-        }
+        return switch (event) {
+            case BrokerEvent.MessagePublished e ->
+                Optional.ofNullable(e.message().origin().remoteAddress()).map(TraceFilter::host);
+            case BrokerEvent.OfClient e -> addressOf(e.client());
+            case BrokerEvent.MessageDropped e -> addressOf(e.client());
+            case BrokerEvent.MessageQueued e -> addressOf(e.client());
+            case BrokerEvent.MessageExpired _, BrokerEvent.SessionTerminated _ -> Optional.empty();
+        };
+    }
+
+    private static Optional<InetAddress> addressOf(ClientInfo client) {
         return Optional.ofNullable(client)
                 .map(known -> known.connection().remote().getAddress());
     }
