@@ -135,7 +135,12 @@ public final class FailurePolicy {
         setBackoff(minBackoff, maxBackoff);
     }
 
-    /** For plug-ins of earlier releases; {@code memory} is ignored. */
+    /**
+     * Ignores {@code memory}.
+     *
+     * @deprecated use the constructor without it
+     */
+    @Deprecated
     public FailurePolicy(long minBackoff, long maxBackoff, long memory, RandomGenerator random) {
         this(minBackoff, maxBackoff, random);
     }
@@ -175,7 +180,12 @@ public final class FailurePolicy {
         setWorking(receiver, true);
     }
 
-    /** For plug-ins of earlier releases; it has no effect. */
+    /**
+     * Has no effect.
+     *
+     * @deprecated remove the call
+     */
+    @Deprecated
     public void unreliable(long now) {}
 
     /** Whether there is evidence against a message, or has been at one of its failures. */

@@ -19,7 +19,6 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.host.Host;
-import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -132,16 +131,6 @@ public final class Site {
     /** How the plug-in wants its bridges to work. */
     public BridgeOptions options() {
         return options;
-    }
-
-    /**
-     * Whether it is a link between sites.
-     *
-     * @deprecated ask {@link #options} for the behavior in question
-     */
-    @Deprecated
-    public boolean isLink() {
-        return plugin.equals(LinkIds.PLUGIN);
     }
 
     /** Sets the filters of a link's outgoing queue, which must be within those of its routes. */

@@ -11,27 +11,22 @@ import aQute.bnd.service.diff.Delta;
 import aQute.bnd.service.diff.Diff;
 import aQute.bnd.version.VersionRange;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.test.support.SourceTree;
 
 /**
- * Runs bnd's baseline check of all exported packages against each release in {@code cnf/baseline}. bnd's Maven plug-in needs the baseline
+ * Runs bnd's baseline check of all exported packages against the previous release. bnd's Maven plug-in needs the baseline
  * in a Maven repository, and accepts a breaking change that comes with a new major version.
  */
 @Tag("long")
 class BaselineIT {
-    private static final Path BASELINES = SourceTree.root().resolve("cnf/baseline");
-    private static final Path LEVEL_4 = BASELINES.resolve("2960e751.jar.gz");
+    private static final Path BASELINE = SourceTree.root().resolve("cnf/baseline/api.jar.gz");
     private static final String SETTINGS = "org/rmqtt/bridge/settings/";
 
     private static ApiSurface built;
@@ -41,28 +36,18 @@ class BaselineIT {
         built = new ApiSurface(BrokerProcess.jar());
     }
 
-    static List<Path> baselines() throws IOException {
-        try (Stream<Path> files = Files.list(BASELINES)) {
-            return files.filter(file -> file.toString().endsWith(".jar.gz"))
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("baselines")
-    void theExportedClassesAreCompatibleWithARelease(Path release) throws Exception {
+    @Test
+    void theExportedClassesAreCompatibleWithThePreviousRelease() throws Exception {
         try (Jar current = built.current();
-                Jar baseline = ApiSurface.read(release)) {
+                Jar baseline = ApiSurface.read(BASELINE)) {
             assertThat(violations(current, baseline)).isEmpty();
         }
     }
 
     /** This includes the packages of Netty and the other third-party bundles that its optional jars import. */
-    @ParameterizedTest
-    @MethodSource("baselines")
-    void thePluginsOfAReleaseResolve(Path release) throws Exception {
-        try (Jar baseline = ApiSurface.read(release)) {
+    @Test
+    void thePluginsOfThePreviousReleaseResolve() throws Exception {
+        try (Jar baseline = ApiSurface.read(BASELINE)) {
             assertThat(ApiSurface.header(baseline.getManifest(), ApiSurface.REQUIRED))
                     .containsKeys("org.rmqtt.bridge.settings", "com.google.gson")
                     .allSatisfy((name, attributes) -> assertThat(built.versions(name.replace("~", "")))
@@ -77,6 +62,16 @@ class BaselineIT {
             assertThat(ApiSurface.header(baseline.getManifest(), Constants.EXPORT_PACKAGE))
                     .containsKeys("org.rmqtt.wire", "org.rmqtt.support.hash")
                     .doesNotContainKeys("org.rmqtt.state", "org.rmqtt.support.toml");
+        }
+    }
+
+    @Test
+    void aDeprecatedMemberIsNotPromised() throws Exception {
+        try (Jar current = built.current();
+                Jar baseline = built.baseline(List.of())) {
+            assertThat(violations(baseline, current))
+                    .anyMatch(removed -> removed.contains("FailurePolicy unreliable(long)"))
+                    .noneMatch(removed -> removed.contains("FailurePolicy setBackoff"));
         }
     }
 
@@ -102,7 +97,7 @@ class BaselineIT {
     }
 
     private static Jar bridgeSettings() throws Exception {
-        Jar jar = ApiSurface.read(LEVEL_4);
+        Jar jar = ApiSurface.read(BASELINE);
         List.copyOf(jar.getResources().keySet()).stream()
                 .filter(name -> name.endsWith(".class") && !name.startsWith(SETTINGS))
                 .forEach(jar::remove);

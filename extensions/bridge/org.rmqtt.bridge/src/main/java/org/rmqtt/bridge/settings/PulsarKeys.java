@@ -24,7 +24,7 @@ import org.rmqtt.bridge.settings.CommonKeys.Outbound;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
 
 /**
- * The keys of the Pulsar bridges. They are declared in this bundle because the optional jar of the level 4 build declares none, and
+ * The keys of the Pulsar bridges. They are declared in this bundle because the optional jar of the previous release declares none, and
  * uses this class.
  */
 public final class PulsarKeys {
