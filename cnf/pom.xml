@@ -72,8 +72,6 @@
     <felix.webconsole.version>5.1.0</felix.webconsole.version>
     <felix.webconsole.ds.version>2.3.0</felix.webconsole.ds.version>
     <owasp.encoder.version>1.6.0</owasp.encoder.version>
-    <commons-io.version>2.22.0</commons-io.version>
-    <commons-fileupload.version>1.6.0</commons-fileupload.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.framework.version>1.10.0</osgi.framework.version>
     <osgi.component.version>1.5.1</osgi.component.version>
