@@ -39,8 +39,11 @@ final class LatePlugins {
                     : plugins.observe(name).status().problem();
             if (!problem.isEmpty()) {
                 String kind = each.getValue().name().toLowerCase(Locale.ROOT);
-                return Optional.of(new Refusal(
-                        "a " + kind + " plug-in is not ready", "the " + kind + " plug-in " + name + " " + problem));
+                String cause = plugins.declaresNoKind(name)
+                        ? "the plug-in " + name + " " + problem + "; it counts as a " + kind
+                                + " plug-in because it declares no kind. Add the manifest header " + PluginKind.HEADER
+                        : "the " + kind + " plug-in " + name + " " + problem;
+                return Optional.of(new Refusal("a " + kind + " plug-in is not ready", cause));
             }
             kinds.remove(name);
         }

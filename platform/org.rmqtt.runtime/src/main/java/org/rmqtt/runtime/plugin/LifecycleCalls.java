@@ -108,7 +108,7 @@ public final class LifecycleCalls implements EventHook, BundleListener, AlarmSou
             return true;
         }
         // not computeIfAbsent, because reading a bundle may fire events
-        Set<PluginKind> used = Objects.requireNonNullElseGet(kinds.get(bundle), () -> PluginKind.allOf(bundle));
+        Set<PluginKind> used = Objects.requireNonNullElseGet(kinds.get(bundle), () -> PluginKind.declaredBy(bundle));
         kinds.put(bundle, used);
         return used.contains(PluginKind.STORAGE) || used.contains(PluginKind.CLUSTER);
     }

@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.Constants;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.event.BrokerListener;
@@ -65,26 +64,12 @@ enum PluginKind {
         this.services = List.of(services);
     }
 
+    /** A bundle that declares no kind may register a security service in code, so it fails closed. */
     static PluginKind of(Bundle bundle) {
-        return Collections.min(allOf(bundle));
+        return declaredBy(bundle).stream().sorted().findFirst().orElse(SECURITY);
     }
 
-    /** The declared kinds. A bundle that declares none has the kinds whose API packages it imports, so that it fails closed. */
-    static Set<PluginKind> allOf(Bundle bundle) {
-        Set<PluginKind> kinds = declaredBy(bundle);
-        if (kinds.isEmpty()) {
-            List<String> imports =
-                    List.of(header(bundle, Constants.IMPORT_PACKAGE).split("[,;\\s]+"));
-            // CLUSTER is left out, because its package also serves plug-ins that merely use the cluster
-            Stream.of(SECURITY, STORAGE)
-                    .filter(kind -> kind.services.stream().anyMatch(type -> imports.contains(type.getPackageName())))
-                    .forEach(kinds::add);
-            kinds.add(OTHER);
-        }
-        return kinds;
-    }
-
-    /** The kind in the bundle's header, and those of the services that its components provide. */
+    /** The kind in the bundle's header, and those of the services that its components provide. A bridge is {@link #OTHER}. */
     static Set<PluginKind> declaredBy(Bundle bundle) {
         Set<PluginKind> kinds = EnumSet.noneOf(PluginKind.class);
         String named = header(bundle, HEADER);
@@ -94,6 +79,9 @@ enum PluginKind {
                     .filter(kind -> kind.name().equalsIgnoreCase(named))
                     .findAny()
                     .orElse(SECURITY));
+        }
+        if (!header(bundle, "RMQTT-Bridge-Testers").isEmpty()) {
+            kinds.add(OTHER);
         }
         try {
             List<String> provided = providedServices(bundle);

@@ -128,6 +128,12 @@ final class Plugins implements PluginRegistry {
                 : look(name).map(PluginKind::of).orElse(PluginKind.OTHER);
     }
 
+    boolean declaresNoKind(String name) {
+        return look(name)
+                .filter(bundle -> PluginKind.declaredBy(bundle).isEmpty())
+                .isPresent();
+    }
+
     boolean declaresSecurity(String name) {
         return look(name)
                 .filter(bundle -> PluginKind.declaredBy(bundle).contains(PluginKind.SECURITY))

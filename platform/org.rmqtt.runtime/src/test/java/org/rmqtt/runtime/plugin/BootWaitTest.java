@@ -156,6 +156,18 @@ class BootWaitTest {
     }
 
     @Test
+    void aLatePluginWithoutAKindRefusesClientsUntilItIsReady() throws Exception {
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        startWith("", () -> ready);
+
+        assertThat(boot(Duration.ZERO)).isEmpty();
+        assertThat(refusal()).contains("example is not ready", "declares no kind", "RMQTT-Kind");
+
+        ready.complete(null);
+        assertThat(refusal()).isEmpty();
+    }
+
+    @Test
     void anotherLatePluginRefusesNoClient() throws Exception {
         startWith("Other", CompletableFuture::new);
 

@@ -64,13 +64,14 @@ class PluginKindTest {
             security | event.BrokerListener  | ''                                     | ''
             security | event.BrokerListener  | RMQTT-Awaited: true                    | ''
             security | plugin.Readiness      | RMQTT-Awaited: true, RMQTT-Kind: other | ''
-            cluster  | plugin.Readiness      | RMQTT-Awaited: true                    | ''
+            bridge   | plugin.Readiness      | RMQTT-Awaited: true, RMQTT-Bridge-Testers: demo=Demo | ''
             security | security.Authorizer   | ''                                     | a security plug-in is not ready
             security | tenant.TenantResolver | RMQTT-Kind: other                      | a security plug-in is not ready
             security | event.BrokerListener  | RMQTT-Kind: security                   | a security plug-in is not ready
             security | event.BrokerListener  | RMQTT-Kind: securty                    | a security plug-in is not ready
             security | plugin.Readiness      | RMQTT-Awaited: true                    | a security plug-in is not ready
-            journal  | plugin.Readiness      | RMQTT-Awaited: true                    | a storage plug-in is not ready
+            cluster  | plugin.Readiness      | RMQTT-Awaited: true                    | a security plug-in is not ready
+            journal  | journal.Journal       | RMQTT-Awaited: true                    | a storage plug-in is not ready
             """)
     void theKindFollowsFromWhatTheBundleDeclares(String imported, String provided, String header, String refusal)
             throws Exception {
