@@ -8,16 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
-/** Rolling updates to this build, their rollback, and their finalization, by the commands of the upgrade guide. */
+/** Rolling updates to this build and their rollback, by the commands of the upgrade guide. */
 final class ReleaseSteps {
-    private static final String CONFIG = "/opt/rmqtt/config/rmqtt.toml";
-    private static final String NEW_KEY = "mqtt.store_full.session_expiry_interval";
     private static final String TO_REMOVE = "before a rollback";
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```(\\w+)\n(.*?)```");
 
@@ -36,69 +31,23 @@ final class ReleaseSteps {
             node.exec("rm -r before-update");
             for (String path : List.of("/throttled", "/refusals")) {
                 Model.eventually(
-                        "nodes of the previous release answer, or say why not",
+                        "nodes of the previous release answer",
                         () -> assertThat(node.call("GET", path, null).object().getAsJsonArray("errors"))
-                                .allMatch(error -> error.toString().contains("unsupported request")));
+                                .isEmpty());
             }
         }
-        Model.eventually("the update has not changed the level", () -> {
-            JsonObject update = update(stage.anyNode());
-            assertThat(update.get("finalized").getAsBoolean()).isFalse();
-            assertThat(update.get("finalizes_at").isJsonNull()).isFalse();
-        });
+        Model.eventually(
+                "the update needs no finalization",
+                () -> assertThat(update(stage.anyNode()).get("finalized").getAsBoolean())
+                        .isTrue());
     }
 
     static void downgrade(Stage stage) throws Exception {
-        Node last = stage.site().nodes.get(stage.site().nodes.size() - 1);
-        // a pod's configuration returns with its chart
-        if (stage.site().deployment != Deployment.HELM) {
-            addAndRemoveNewKeys(stage.site().nodes, last);
-        }
         for (Node node : stage.site().nodes) {
-            assertThat(status(node)).contains("it can be rolled back").doesNotContain("node.finalize_after");
-            assertThat(update(node).get("new_keys").toString()).doesNotContain("node.finalize_after");
+            assertThat(status(node)).doesNotContain(TO_REMOVE);
+            assertThat(update(node).getAsJsonArray("new_keys")).isEmpty();
             install(stage, node, previousRelease(), commands("Roll back", "sh"));
-            if (last.isUpToDate()) {
-                assertThat(last.api()
-                                .call("PUT", "/cluster/update/finalize", null)
-                                .text())
-                        .contains("runs an earlier release");
-            }
         }
-    }
-
-    /** Step 1 of the guide. Only a release of level 6 lacks {@code node.finalize_after}. */
-    private static void addAndRemoveNewKeys(List<Node> nodes, Node asked) throws Exception {
-        for (Node node : nodes) {
-            node.edit("rmqtt", Map.of(NEW_KEY, "'2h'", "node.finalize_after", "'7d'"));
-        }
-        Model.eventually(
-                "each node reports the new key",
-                () -> assertThat(update(asked).getAsJsonArray("new_keys"))
-                        .filteredOn(key -> key.toString().contains(NEW_KEY))
-                        .hasSameSizeAs(nodes));
-        assertThat(check(asked, "rmqttd check --rollback")).contains("does not have " + NEW_KEY);
-        for (MatchResult row : Pattern.compile(TO_REMOVE + " +(\\S+) .* (\\d+)")
-                .matcher(status(asked))
-                .results()
-                .toList()) {
-            for (Node node : nodes) {
-                if (node.id() == Long.parseLong(row.group(2))) {
-                    node.exec("sed -i '/^" + row.group(1) + " = /d' " + CONFIG);
-                }
-            }
-        }
-        Predicate<String> concernsTarget = concernsTarget(asked);
-        Model.eventually(
-                "no new key is left",
-                () -> assertThat(update(asked).getAsJsonArray("new_keys"))
-                        .noneMatch(key -> concernsTarget.test(key.toString())));
-    }
-
-    /** The files of the previous release have keys that 4673d78a lacks. A release of level 6 lacks them too. */
-    private static Predicate<String> concernsTarget(Node node) throws Exception {
-        boolean isLevel6 = update(node).get("level").getAsInt() == 6;
-        return warning -> isLevel6 || !warning.contains("the release 4673d78a");
     }
 
     private static String status(Node node) throws Exception {
@@ -141,9 +90,6 @@ final class ReleaseSteps {
                 } else if (command.startsWith("rmqttd check ")) {
                     assertThat(check(node, command).lines())
                             .anyMatch(line -> line.contains("errors: 0"))
-                            // the chart sets that key, and its rollback removes it
-                            .filteredOn(line -> stage.site().deployment != Deployment.HELM || !line.contains(NEW_KEY))
-                            .filteredOn(concernsTarget(node))
                             .noneMatch(line -> line.contains(TO_REMOVE));
                 } else {
                     assertThat(command).as("a command of the guide").startsWith("rmqttd ");

@@ -22,7 +22,6 @@ final class ZoneSteps {
 
     /** Labels the nodes, and waits until the cluster could lose any zone. */
     static void spread(Stage stage) throws Exception {
-        ReleaseSteps.finalizeUpdate(stage);
         List<Node> nodes = inOrder(stage.site());
         // the Helm chart passes the same zones to its pods
         for (int i = 0; i < nodes.size() && stage.site().deployment != Deployment.HELM; i++) {
