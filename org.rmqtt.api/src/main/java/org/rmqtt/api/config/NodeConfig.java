@@ -29,7 +29,7 @@ public interface NodeConfig {
     /** All keys of {@code rmqtt.toml} and of the configured plug-ins, sorted by plug-in and key. */
     List<Setting> settings();
 
-    /** Those of the {@link #settings} with a key or value that an earlier release of the current data level lacks. Remove them before a rollback. */
+    /** Those of the {@link #settings} with a key or value that the previous release lacks. Remove them before a rollback. */
     default List<Setting> newSettings() {
         return List.of();
     }
@@ -38,8 +38,8 @@ public interface NodeConfig {
      * What to do about one of the {@link #newSettings}.
      *
      * @param values the only values to remove, in TOML syntax; empty if the whole key is meant
-     * @param isInherited whether it comes from {@code listener.defaults}, so that the listener has to set it itself
-     * @param onlyFor the newest release that needs the step, in words; empty if the previous release does
+     * @param isInherited always false
+     * @param onlyFor always empty
      */
     record RollbackStep(Setting setting, List<String> values, boolean isInherited, String onlyFor) {}
 

@@ -66,7 +66,7 @@ public interface SettingsCheck {
     }
 
     /**
-     * Finds the access that an earlier release would give back, because it ignores some of the plug-in's data. {@code rmqttd check
+     * Finds the access that the previous release would give back, because it ignores some of the plug-in's data. {@code rmqttd check
      * --rollback} and the status of an update call this for a plug-in that is configured to start.
      *
      * @param dataDir the node's data directory, which may not exist

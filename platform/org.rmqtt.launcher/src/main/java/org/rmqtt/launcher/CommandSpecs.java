@@ -104,7 +104,7 @@ final class CommandSpecs {
                         "PLUGIN",
                         "Prints the keys that a plug-in declares, as a Markdown page, instead of checking.")
                 .flag("--production", "Also goes through the production checklist. An open item gives exit code 1.")
-                .flag("--rollback", "Also warns of each key or value that an earlier release does not accept.");
+                .flag("--rollback", "Also warns of each key or value that the previous release does not accept.");
         addStartOptions(check);
     }
 

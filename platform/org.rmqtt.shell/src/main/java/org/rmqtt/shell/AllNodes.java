@@ -34,13 +34,11 @@ public final class AllNodes {
     /** The variable of a session that is true while only this node is meant. */
     static final String LOCAL = "rmqtt.local";
 
-    /** The request for the settings that the previous release does not have. */
-    static final String NEW_KEYS = "new-keys";
-
-    /** The same, under a name that the previous release does not answer, because it would list what its own predecessor lacks. */
-    static final String KEYS_SINCE_RELEASE = "keys-since-3fb64fec";
-
-    private static final String ASKED_BY_PREVIOUS_RELEASE = "keys-since-4673d78a";
+    /**
+     * The request for the settings that the previous release does not have. It names that release, which therefore does not answer it:
+     * it would list what its own predecessor lacks.
+     */
+    static final String NEW_KEYS = "keys-since-c0602b3b";
 
     private static final String SUBJECT = "rmqtt-shell";
     private static final long PATIENCE_SECONDS = 5;
@@ -119,7 +117,8 @@ public final class AllNodes {
                 case "stats" -> figures(runtime.gauges());
                 case "metrics" -> figures(runtime.counters());
                 case "health" -> health();
-                case NEW_KEYS, KEYS_SINCE_RELEASE, ASKED_BY_PREVIOUS_RELEASE -> newKeys();
+                // the previous release sends the last two
+                case NEW_KEYS, "new-keys", "keys-since-3fb64fec" -> newKeys();
                 case "level" -> level(with);
                 default -> failed("node " + runtime.nodeId() + " does not support the command " + what);
             };
@@ -157,10 +156,9 @@ public final class AllNodes {
             NodeConfig.Setting setting = step.setting();
             String place = (setting.value().source() + " " + setting.value().location()).strip();
             String values = step.values().isEmpty() ? "" : "only " + String.join(", ", step.values()) + " from ";
-            String scope = step.onlyFor().isEmpty() ? "" : ", only for " + step.onlyFor() + " or earlier";
             table.row(
-                    step.isInherited() ? "copy from listener.defaults before a rollback" : "remove before a rollback",
-                    values + (setting.plugin() + " " + setting.key()).strip() + " (" + place + ")" + scope,
+                    "remove before a rollback",
+                    values + (setting.plugin() + " " + setting.key()).strip() + " (" + place + ")",
                     runtime.nodeId());
         }
         config.rollbackRisks().forEach(risk -> table.row("a rollback grants access", risk, runtime.nodeId()));

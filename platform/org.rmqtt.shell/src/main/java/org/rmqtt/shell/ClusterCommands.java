@@ -64,10 +64,9 @@ public final class ClusterCommands {
             Instant due = Instant.now().plusMillis(view.finalizesInMillis()).truncatedTo(ChronoUnit.SECONDS);
             table.row("finalization", view.obstacle().isEmpty() ? "at " + due : "waits: " + view.obstacle(), null);
         }
-        String request = view.isFinalized() ? AllNodes.KEYS_SINCE_RELEASE : AllNodes.NEW_KEYS;
-        TextTable keys = nodes.ask(session, request, "");
+        TextTable keys = nodes.ask(session, AllNodes.NEW_KEYS, "");
         // a node that is rolled back already does not know the request
-        keys.troubles().removeIf(trouble -> trouble.endsWith(request));
+        keys.troubles().removeIf(trouble -> trouble.endsWith(AllNodes.NEW_KEYS));
         table.add(keys);
         return table;
     }

@@ -52,7 +52,8 @@ class ShellQueryFormatTest {
                 "metrics ",
                 "health ",
                 "new-keys ",
-                "keys-since-4673d78a ",
+                "keys-since-3fb64fec ",
+                "keys-since-c0602b3b ",
                 "level debug")) {
             network.receive("rmqtt-shell", new PeerNetwork.Question(2, request.getBytes(UTF_8)));
         }

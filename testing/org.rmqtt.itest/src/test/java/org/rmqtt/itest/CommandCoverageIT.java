@@ -165,8 +165,7 @@ class CommandCoverageIT {
 
     private void runOnAStoppedNode(String start) throws Exception {
         assertThat(run("check", "--rollback --production" + start, 1, "production checklist"))
-                .contains("the release 4673d78a does not have listener.tls.external.tls_coalesce_packets")
-                .doesNotContain("does not have node.zone");
+                .doesNotContain("the previous release does not");
         run("link join", "plant.toml --replace" + NODE, 0, "Added the link plant");
         run("store export", "backup export.json", 0, "");
         run("store import", "new/sessions export.json", 0, "");

@@ -105,14 +105,7 @@ public final class ConfigCheck {
     }
 
     private void checkRollback(Path mainFile, Path dataDir) {
-        if (NewKeys.isFinalized(dataDir)) {
-            problems.add(
-                    new Problem(
-                            Problem.Severity.WARNING,
-                            dataDir + " is at level 8, whose timestamps earlier releases misread;"
-                                    + " to roll back, first restore an archive that rmqttd backup wrote before the finalization"));
-        }
-        for (NewKeys.Found found : NewKeys.in(loaded, catalog, dataDir)) {
+        for (NewKeys.Found found : NewKeys.in(loaded, catalog)) {
             NodeConfig.Value value = found.setting().value();
             problems.add(new Problem(
                     Problem.Severity.WARNING,

@@ -434,7 +434,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     @Override
     public List<RollbackStep> rollbackSteps() {
-        return NewKeys.in(store.loaded(), catalog, data).stream()
+        return NewKeys.in(store.loaded(), catalog).stream()
                 .map(NewKeys.Found::step)
                 .toList();
     }

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +22,8 @@ import org.rmqtt.config.sync.SettingsView.Entry;
 import org.rmqtt.support.toml.Canonical;
 import org.rmqtt.support.toml.TomlLiteral;
 
-/** Finds the settings that an earlier release does not accept. A resource for each release lists them. */
+/** Finds the settings that the previous release does not accept. The resource {@code new-keys.txt} lists them. */
 public final class NewKeys {
-    private static final String EARLIER = "the release 4673d78a";
-    private static final String LEVEL_6 = "a release of level 6";
-
     /**
      * A setting to change before a rollback.
      *
@@ -43,64 +38,33 @@ public final class NewKeys {
         /** What is wrong, and what to do. */
         public String advice() {
             String key = (setting().plugin() + " " + setting().key()).strip();
-            String release = step.onlyFor().isEmpty() ? "the previous release" : step.onlyFor();
-            if (step.isInherited()) {
-                return release + " ignores listener.defaults, even its restrictions; set " + key
-                        + " itself before a rollback to it";
-            }
             return step.values().isEmpty()
-                    ? release + " does not have " + key + "; remove the key before a rollback to it"
-                    : release + " does not accept " + String.join(", ", step.values()) + " in " + key
+                    ? "the previous release does not have " + key + "; remove the key before a rollback to it"
+                    : "the previous release does not accept " + String.join(", ", step.values()) + " in " + key
                             + "; remove only that from the list before a rollback to it";
         }
     }
 
     private NewKeys() {}
 
-    /** Those that any source sets, for all releases that may be able to read the data directory. */
-    public static List<Found> in(Loaded loaded, PluginCatalog catalog, Path dataDir) {
-        List<String> sincePrevious = read("new-keys.txt");
-        List<String> sinceEarlier = read("3fb64fec-keys.txt");
-        List<String> sinceLevel6 = read("level-7-keys.txt");
-        boolean mayBeLevel6 = level(dataDir).equals("6");
+    /** Those that any source sets. */
+    public static List<Found> in(Loaded loaded, PluginCatalog catalog) {
+        return in(loaded, catalog, read("new-keys.txt"));
+    }
+
+    static List<Found> in(Loaded loaded, PluginCatalog catalog, List<String> lines) {
         List<Found> all = new ArrayList<>();
         for (Entry entry : SettingsView.entries(loaded, catalog)) {
-            Setting setting = entry.setting();
-            String key = isInherited(entry, loaded) ? "listener.defaults." + entry.property() : setting.key();
-            List<Found> found = new ArrayList<>(find(entry, key, sincePrevious, ""));
-            found.addAll(find(entry, key, sinceEarlier, EARLIER));
-            all.addAll(found);
-            if (mayBeLevel6
-                    && found.stream().noneMatch(each -> each.step.values().isEmpty())) {
-                all.addAll(
-                        isSet(setting.value()) && isInherited(entry, loaded)
-                                ? List.of(new Found(new RollbackStep(setting, List.of(), true, LEVEL_6)))
-                                : find(entry, key, sinceLevel6, LEVEL_6));
-            }
+            String key = isInherited(entry, loaded)
+                    ? "listener.defaults." + entry.property()
+                    : entry.setting().key();
+            all.addAll(find(entry, key, lines));
         }
         return all.stream().distinct().toList();
     }
 
-    /** Whether the data is at a level that the previous release cannot read. */
-    public static boolean isFinalized(Path dataDir) {
-        return level(dataDir).equals("8");
-    }
-
-    /** A release of level 6 does not write the file. */
-    private static String level(Path dataDir) {
-        try {
-            return Files.readAllLines(dataDir.resolve("level")).stream()
-                    .filter(line -> line.startsWith("level="))
-                    .map(line -> line.substring("level=".length()))
-                    .findFirst()
-                    .orElse("6");
-        } catch (IOException unknown) {
-            return "6";
-        }
-    }
-
     /** An overridden value counts too, because the loader validates it. */
-    private static List<Found> find(Entry entry, String key, List<String> lines, String onlyFor) {
+    private static List<Found> find(Entry entry, String key, List<String> lines) {
         Setting setting = entry.setting();
         String name = file(setting) + " " + declaredName(entry);
         List<String[]> rules = lines.stream()
@@ -115,7 +79,7 @@ public final class NewKeys {
             List<String> values = isNewKey ? List.of() : newValues(value, rules);
             if (isNewKey || !values.isEmpty()) {
                 Setting source = new Setting(setting.plugin(), key, value, List.of());
-                found.add(new Found(new RollbackStep(source, values, false, onlyFor)));
+                found.add(new Found(new RollbackStep(source, values, false, "")));
             }
         }
         return found;

@@ -16,7 +16,6 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.SettingsLog;
-import org.rmqtt.config.sync.RollbackRisks;
 import org.rmqtt.support.toml.Canonical;
 import org.rmqtt.support.toml.StateFile;
 import org.rmqtt.test.support.format.FormatSample;
@@ -64,7 +63,7 @@ class ClusterConfigFormatTest {
 
     @FormatSample(
             file = "cluster-configuration/revocations.txt",
-            writers = {PendingRevocations.class, Revocation.class, RollbackRisks.class})
+            writers = {PendingRevocations.class, Revocation.class})
     void revocations(Sample sample, @TempDir Path data) throws IOException {
         Revocation revocation = new Revocation("users/a \"b\"", -7, 3, "author", "hash", List.of());
         RevocationNode node = new RevocationNode(data, new RevocationNode.Cluster());

@@ -103,6 +103,11 @@ public final class TestCatalog {
             }
             return found;
         }
+
+        @Override
+        public List<String> checkRollback(Table settings, Path dataDir) {
+            return List.of("the previous release ignores " + dataDir.resolve(settings.text("keys")));
+        }
     }
 
     @MoreKeys(checks = ListenerCheck.class)

@@ -2,15 +2,12 @@ package org.rmqtt.config.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.TestCatalog;
-import org.rmqtt.config.sync.NewKeys;
 import org.rmqtt.support.toml.TomlFile;
 
 /** Keys that apply to all listeners. */
@@ -33,7 +30,7 @@ class InheritedKeysTest {
     }
 
     @Test
-    void aListenerInheritsWhatItDoesNotSet(@TempDir Path data) {
+    void aListenerInheritsWhatItDoesNotSet() {
         environment.put("RMQTT_LISTENER_DEFAULTS_MAX_PUBLISHES_PER_SECOND", "9");
         Loaded loaded = load(
                 "listener.defaults.cert = 'both.pem'",
@@ -45,10 +42,6 @@ class InheritedKeysTest {
                 .containsEntry("max_inflight", 6)
                 .containsEntry("max_publishes_per_second", 9);
         assertThat(listener(loaded, "tls.b")).containsEntry("max_inflight", 5).containsEntry("cert", "both.pem");
-        assertThat(NewKeys.in(loaded, catalog, data))
-                .map(found -> found.setting().key())
-                .contains("listener.tls.b.max_inflight")
-                .doesNotContain("listener.tcp.a.max_inflight", "listener.tcp.a.addr");
     }
 
     @Test

@@ -149,7 +149,7 @@ class DataFormatsIT {
     }
 
     private static Map<String, String> previousKeys() throws IOException {
-        return ReleaseKeys.read(SourceTree.root().resolve("cnf/baseline/3fb64fec.keys"));
+        return ReleaseKeys.read(SourceTree.root().resolve("cnf/baseline/keys.txt"));
     }
 
     private static Map<String, String> newKeys() throws IOException {

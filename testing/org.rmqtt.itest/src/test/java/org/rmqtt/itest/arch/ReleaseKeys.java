@@ -20,7 +20,7 @@ final class ReleaseKeys {
 
     private ReleaseKeys() {}
 
-    /** Prints the {@code .keys} file of this build; RELEASING.md has the command. */
+    /** Prints {@code cnf/baseline/keys.txt} for this build; RELEASING.md has the command. */
     public static void main(String[] arguments) throws Exception {
         current().forEach((key, allowed) -> System.out.println(allowed.isEmpty() ? key : key + " = " + allowed));
     }

@@ -1,7 +1,6 @@
 package org.rmqtt.auth.file;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,22 +58,6 @@ final class FileCheck implements SettingsCheck {
             found.add(Finding.invalid("password_file", "password_file: " + new PasswordFile(passwords).describe(e)));
         }
         return found;
-    }
-
-    /** An earlier release takes a missing user for a reset of the file, unless the node has recorded the edit while it ran. */
-    @Override
-    public List<String> checkRollback(Table settings, Function<String, Path> files, Path dataDir) {
-        PasswordFile file = new PasswordFile(files.apply(settings.text("password_file")));
-        try {
-            return Files.exists(dataDir.resolve("cluster-config"))
-                            && new WithdrawnPasswords(file, dataDir.resolve("config")).hasUnloadedWithdrawals()
-                    ? List.of(file.path()
-                            + " was edited while the node was stopped, and earlier releases put the cluster's users back;"
-                            + " run this release until the node is ready, or remove the users through the API")
-                    : List.of();
-        } catch (IOException e) {
-            return List.of("cannot tell whether a rollback puts users back: " + file.describe(e));
-        }
     }
 
     @Override

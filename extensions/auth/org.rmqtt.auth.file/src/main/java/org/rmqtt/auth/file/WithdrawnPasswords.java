@@ -124,11 +124,6 @@ final class WithdrawnPasswords {
         return rest;
     }
 
-    /** Whether the password file has lost entries since the node has last read it. */
-    boolean hasUnloadedWithdrawals() throws IOException {
-        return !digests(file.readIfPresent()).containsAll(read(LOADED));
-    }
-
     /** Whether the password file had entries when the node last read it, and cannot be read now. */
     boolean isFileLost() {
         try {

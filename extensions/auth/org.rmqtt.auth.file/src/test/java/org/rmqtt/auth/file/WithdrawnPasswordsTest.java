@@ -12,14 +12,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.support.hash.GeneratedSecret;
 import org.rmqtt.test.support.Await;
 
@@ -166,20 +164,5 @@ class WithdrawnPasswordsTest {
         Files.move(moved, passwd);
         start();
         assertThat(auth.all()).containsOnlyKeys("pump", "valve", "new");
-    }
-
-    @Test
-    void theRollbackCheckNamesAnEditThatTheNodeHasNotSeen() throws IOException {
-        Files.writeString(directory.resolve("cluster-config"), "");
-        Supplier<List<String>> risks = () -> new FileCheck()
-                .checkRollback(KeySchema.of(FileConfig.class).read(Map.of()).settings(), name -> passwd, directory);
-        stop();
-        assertThat(risks.get()).isEmpty();
-
-        passwd("delete", passwd.toString(), "pump");
-        assertThat(risks.get()).singleElement().asString().contains(passwd.toString());
-
-        start();
-        assertThat(risks.get()).isEmpty();
     }
 }

@@ -1,11 +1,11 @@
 package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.UpdateView;
 import org.rmqtt.api.config.NodeConfig;
@@ -19,18 +19,15 @@ import org.rmqtt.http.api.node.NodeQueries;
 
 /** The endpoints that show and finalize an update to this release. */
 public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeConfig config, Executor executor) {
-    private static final String QUERY = "config.new";
+    /** Names the previous release, which therefore does not answer it: it would list what its own predecessor lacks. */
+    private static final String QUERY = "config.since.c0602b3b";
 
-    /** The same, under a name that the previous release does not answer, because it would list what its own predecessor lacks. */
-    private static final String SINCE_RELEASE = "config.since.3fb64fec";
-
-    private static final String ASKED_BY_PREVIOUS_RELEASE = "config.since.4673d78a";
+    private static final List<String> ASKED_BY_PREVIOUS_RELEASE = List.of("config.new", "config.since.3fb64fec");
 
     /** Adds the endpoints, and answers the queries of other nodes. */
     public void addTo(List<Endpoint> all) {
-        for (String query : List.of(QUERY, SINCE_RELEASE, ASKED_BY_PREVIOUS_RELEASE)) {
-            queries.offer(query, with -> CompletableFuture.supplyAsync(this::newKeys, executor));
-        }
+        Stream.concat(Stream.of(QUERY), ASKED_BY_PREVIOUS_RELEASE.stream())
+                .forEach(query -> queries.offer(query, with -> CompletableFuture.supplyAsync(this::newKeys, executor)));
         all.add(new Endpoint(
                 "GET",
                 "/cluster/update",
@@ -58,16 +55,15 @@ public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeCo
                 "finalizes_at",
                 view.finalizesInMillis() < 0 ? null : System.currentTimeMillis() + view.finalizesInMillis());
         json.addProperty("obstacle", view.obstacle());
-        String query = view.isFinalized() ? SINCE_RELEASE : QUERY;
-        // earlier releases answer an unknown query with a readable error only if it names a plug-in
-        return queries.gather(query, Json.of("plugin", ApiSettings.PLUGIN)).thenApply(nodes -> {
+        // the previous release answers an unknown query with a readable error only if it names a plug-in
+        return queries.gather(QUERY, Json.of("plugin", ApiSettings.PLUGIN)).thenApply(nodes -> {
             json.add("new_keys", Json.array(nodes.rows("items").toList()));
             json.add("warnings", Json.array(nodes.rows("warnings").toList()));
             // a node that is rolled back already does not know the query
             json.add(
                     "errors",
                     Json.array(nodes.errors().asList().stream()
-                            .filter(error -> !error.toString().contains(query))
+                            .filter(error -> !error.toString().contains(QUERY))
                             .toList()));
             return Reply.json(json);
         });
@@ -88,17 +84,8 @@ public record UpdateEndpoints(NodeQueries queries, BrokerRuntime runtime, NodeCo
         JsonObject row = Json.of("node_id", queries.self(), "plugin", setting.plugin(), "key", setting.key());
         row.addProperty("source", setting.value().source());
         row.addProperty("location", setting.value().location());
-        List<String> advice = new ArrayList<>();
-        if (step.isInherited()) {
-            advice.add("set it on the listener itself, and not only in listener.defaults");
-        } else if (!step.values().isEmpty()) {
-            advice.add("remove only " + String.join(", ", step.values()) + " from the list");
-        }
-        if (!step.onlyFor().isEmpty()) {
-            advice.add("only for " + step.onlyFor() + " or earlier");
-        }
-        if (!advice.isEmpty()) {
-            row.addProperty("advice", String.join("; ", advice));
+        if (!step.values().isEmpty()) {
+            row.addProperty("advice", "remove only " + String.join(", ", step.values()) + " from the list");
         }
         return row;
     }
