@@ -67,7 +67,6 @@ class CommandCoverageIT {
                 .key("listener.tls.external.cert", tls.get(0))
                 .key("listener.tls.external.key", tls.get(1))
                 .key("listener.tls.external.allow_anonymous", "true")
-                .key("listener.tls.external.tls_coalesce_packets", "true")
                 .arguments(words(start))
                 .start()) {
             markAsRun("", start);
@@ -145,7 +144,7 @@ class CommandCoverageIT {
 
     private void runOnARunningNode() throws Exception {
         run("shell", NODE + " --json --local plugins", 0, "\"rmqtt-cluster-raft\"");
-        run("cluster status", NODE, 0, "tls_coalesce_packets");
+        run("cluster status", NODE, 0, "finalized");
         run("cluster finalize", NODE, 0, "is finalized");
         run(
                 "link add",
