@@ -49,6 +49,10 @@ final class ApiSurface {
     static final String REQUIRED = "Required-Package";
 
     private static final String OURS = "org.rmqtt.";
+
+    /** Only its version is checked here. No plug-in uses its classes, and {@code DataFormatsIT} checks their schemas. */
+    private static final String GENERATED = "org.rmqtt.wire";
+
     private static final Set<String> KEPT_ATTRIBUTES = Set.of(
             "ConstantValue",
             "Signature",
@@ -188,7 +192,7 @@ final class ApiSurface {
     private Jar bundle(Parameters packages, Predicate<ElementInfo> isIncluded) throws IOException {
         Parameters own = new Parameters();
         packages.forEach((name, attributes) -> {
-            if (name.startsWith(OURS)) {
+            if (name.startsWith(OURS) && !name.equals(GENERATED)) {
                 own.put(name, version(attributes.getVersion()));
             }
         });
@@ -208,17 +212,13 @@ final class ApiSurface {
                 .filter(isIncluded)
                 .toList());
         for (ClassFile type = pending.poll(); type != null; type = pending.poll()) {
-            // Only generated classes implement the interfaces that protoc generates, and repeat their methods.
-            // To bnd, each new field would be a breaking change.
-            if (!type.this_class.matches("org/rmqtt/wire/.*OrBuilder")) {
-                jar.putResource(
-                        type.this_class + ".class",
-                        new EmbeddedResource(withoutCode(type, isIncluded).write(), 0));
-                // a public class offers the members that it inherits from a package-private one
-                Stream.concat(Stream.of(type.super_class), Stream.of(type.interfaces))
-                        .filter(name -> classes.containsKey(name) && jar.getResource(name + ".class") == null)
-                        .forEach(name -> pending.add(classes.get(name)));
-            }
+            jar.putResource(
+                    type.this_class + ".class",
+                    new EmbeddedResource(withoutCode(type, isIncluded).write(), 0));
+            // a public class offers the members that it inherits from a package-private one
+            Stream.concat(Stream.of(type.super_class), Stream.of(type.interfaces))
+                    .filter(name -> classes.containsKey(name) && jar.getResource(name + ".class") == null)
+                    .forEach(name -> pending.add(classes.get(name)));
         }
         return jar;
     }

@@ -60,7 +60,7 @@ class BaselineIT {
     void aPackageForFriendsIsPromisedOnlyIfAnOptionalJarImportsIt() throws Exception {
         try (Jar baseline = built.baseline(List.of(BrokerProcess.bundle("org.rmqtt.auth.sql")))) {
             assertThat(ApiSurface.header(baseline.getManifest(), Constants.EXPORT_PACKAGE))
-                    .containsKeys("org.rmqtt.wire", "org.rmqtt.support.hash")
+                    .containsKeys("org.rmqtt.wire.codec", "org.rmqtt.support.hash")
                     .doesNotContainKeys("org.rmqtt.state", "org.rmqtt.support.toml");
         }
     }
