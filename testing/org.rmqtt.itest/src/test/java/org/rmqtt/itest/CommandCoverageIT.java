@@ -67,7 +67,6 @@ class CommandCoverageIT {
                 .key("listener.tls.external.cert", tls.get(0))
                 .key("listener.tls.external.key", tls.get(1))
                 .key("listener.tls.external.allow_anonymous", "true")
-                .key("listener.tls.external.tls_coalesce_packets", "true")
                 .arguments(words(start))
                 .start()) {
             markAsRun("", start);
@@ -145,7 +144,7 @@ class CommandCoverageIT {
 
     private void runOnARunningNode() throws Exception {
         run("shell", NODE + " --json --local plugins", 0, "\"rmqtt-cluster-raft\"");
-        run("cluster status", NODE, 0, "tls_coalesce_packets");
+        run("cluster status", NODE, 0, "finalized");
         run("cluster finalize", NODE, 0, "is finalized");
         run(
                 "link add",
@@ -165,8 +164,7 @@ class CommandCoverageIT {
 
     private void runOnAStoppedNode(String start) throws Exception {
         assertThat(run("check", "--rollback --production" + start, 1, "production checklist"))
-                .contains("the release 4673d78a does not have listener.tls.external.tls_coalesce_packets")
-                .doesNotContain("does not have node.zone");
+                .doesNotContain("the previous release does not");
         run("link join", "plant.toml --replace" + NODE, 0, "Added the link plant");
         run("store export", "backup export.json", 0, "");
         run("store import", "new/sessions export.json", 0, "");
