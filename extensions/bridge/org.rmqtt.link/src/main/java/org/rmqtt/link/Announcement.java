@@ -31,7 +31,7 @@ final class Announcement {
     /** A subscription that the link's session has. It precedes the first commit. */
     static final char SUBSCRIBED = 's';
 
-    /** The accepting side's {@link Feature}s. It precedes the first commit. */
+    /** The accepting side's {@link Features}. It precedes the first commit. */
     static final char FEATURES = 'f';
 
     static final char ADDED = '+';

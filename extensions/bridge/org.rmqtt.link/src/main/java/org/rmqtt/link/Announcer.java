@@ -69,7 +69,7 @@ final class Announcer {
 
     private void begin(Table grant, List<RouteView> subscriptions) {
         mapping = new TopicMapping(tenant, grant.text("prefix"));
-        out.add(Announcement.FEATURES, List.of(Feature.own()));
+        out.add(Announcement.FEATURES, List.of(Features.LIST));
         out.add(Announcement.OFFERED, grant.texts("out"));
         out.add(Announcement.SUBSCRIBED, toSite(subscriptions.stream().map(RouteView::text)));
         List<String> topics = incoming(grant, mapping);

@@ -57,8 +57,8 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     private final Set<String> offered = new HashSet<>();
     private final Set<String> subscribed = new HashSet<>();
     private final Set<String> interest = new HashSet<>();
-    private volatile Set<Feature> features = Set.of();
     private volatile @Nullable Channel channel;
+    private boolean hasFeatures;
     private long sequence;
     private long index;
     private boolean hasChanged = true;
@@ -98,11 +98,6 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     @Override
     public List<UserProperty> connectProperties() {
         return stages.connectProperties();
-    }
-
-    @Override
-    public boolean has(Feature feature) {
-        return features.contains(feature);
     }
 
     @Override
@@ -195,7 +190,7 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     private void apply(char kind, String text) throws IOException {
         hasChanged |= kind == Announcement.ADDED || kind == Announcement.REMOVED;
         switch (kind) {
-            case Announcement.FEATURES -> features = Feature.parse(text);
+            case Announcement.FEATURES -> hasFeatures = Features.areListed(text);
             case Announcement.OFFERED -> add(offered, text);
             case Announcement.SUBSCRIBED -> add(subscribed, text);
             case Announcement.ADDED -> add(interest, text);
@@ -221,9 +216,12 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
         return FILTER_BYTES + (long) filter.length();
     }
 
-    private void commit() {
+    private void commit() throws IOException {
+        if (!hasFeatures) {
+            throw new IOException("the server's link protocol is too old; update the broker there");
+        }
         if (!greeting.isDone()) {
-            stages.greeted(this);
+            stages.greeted();
         }
         if (hasChanged) {
             hasChanged = false;

@@ -39,7 +39,6 @@ final class DataSession implements SessionHandler {
     private final AtomicBoolean hasHeartbeat = new AtomicBoolean();
     private volatile Set<String> listed = Set.of();
     private volatile @Nullable InterestBarrier barrier;
-    private volatile boolean hasStamps;
     private volatile boolean hasSwept;
     private volatile @Nullable RemoteSubscriptions subscriptions;
     private volatile @Nullable FilterSet serverInterest;
@@ -52,11 +51,10 @@ final class DataSession implements SessionHandler {
     }
 
     /** Prepares a connection, with the subscriptions that the server has listed. */
-    void begin(Set<String> subscribed, InterestBarrier newBarrier, boolean isStamped) {
+    void begin(Set<String> subscribed, InterestBarrier newBarrier) {
         listed = subscribed;
         hasSwept = false;
         barrier = newBarrier;
-        hasStamps = isStamped;
     }
 
     /** Those of the open connection. */
@@ -154,7 +152,7 @@ final class DataSession implements SessionHandler {
 
     @Override
     public @Nullable CompletionStage<?> delay(MqttPublishMessage packet) {
-        CompletionStage<?> delay = Objects.requireNonNull(barrier).delay(hasStamps ? stamp(packet) : 0);
+        CompletionStage<?> delay = Objects.requireNonNull(barrier).delay(stamp(packet));
         return delay == null ? stages.delay(packet) : delay;
     }
 
@@ -171,7 +169,7 @@ final class DataSession implements SessionHandler {
 
     @Override
     public @Nullable Message incoming(Message message) {
-        return stages.incoming(hasStamps ? InterestStamps.remove(message) : message);
+        return stages.incoming(InterestStamps.remove(message));
     }
 
     @Override

@@ -71,7 +71,7 @@ final class Dialer implements Link {
             Set<String> in = Interest.intersect(greeting.offered(), BridgeSettings.topics(site.settings(), true));
             Interest watched = context.filters().watch(session.clientId(), List.copyOf(in), site::wake);
             interest = watched;
-            session.begin(greeting.subscribed(), barrier, announcements.has(Feature.INTEREST));
+            session.begin(greeting.subscribed(), barrier);
             stages.opening(announcements);
             data.open();
             isPrepared = false;

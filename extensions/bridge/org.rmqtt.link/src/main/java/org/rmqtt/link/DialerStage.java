@@ -17,9 +17,6 @@ public interface DialerStage {
     /** The accepting side, as one control connection reaches it. Thread-safe. */
     interface Server {
 
-        /** Whether its greeting lists a feature. */
-        boolean has(Feature feature);
-
         /** Sends a {@link Frame} on the control connection. Completes when it is written to the socket. */
         CompletionStage<Void> send(byte[] content);
     }
@@ -30,7 +27,7 @@ public interface DialerStage {
     }
 
     /** The server's greeting is complete, and its interest is about to take effect. Called on the control connection's loop. */
-    default void greeted(Server server) {}
+    default void greeted() {}
 
     /** The data connection is open. Called on its loop. */
     default void connected(Channel channel, SessionHandler session) {}

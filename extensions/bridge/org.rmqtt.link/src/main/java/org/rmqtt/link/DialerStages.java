@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.UserProperty;
@@ -17,9 +16,6 @@ import org.rmqtt.bridge.mqtt.SessionHandler;
 final class DialerStages implements DialerStage {
 
     private final DialerStage[] stages;
-
-    /** The data connection may reach a newer node than the control connection, and must not offer it more than that one has. */
-    private Predicate<Feature> offered = feature -> true;
 
     private DialerStages(List<DialerStage> stages) {
         this.stages = stages.toArray(DialerStage[]::new);
@@ -35,7 +31,7 @@ final class DialerStages implements DialerStage {
 
     @Override
     public List<UserProperty> connectProperties() {
-        List<UserProperty> all = new ArrayList<>(List.of(Feature.property(offered)));
+        List<UserProperty> all = new ArrayList<>(List.of(Features.PROPERTY));
         for (DialerStage stage : stages) {
             all.addAll(stage.connectProperties());
         }
@@ -43,9 +39,9 @@ final class DialerStages implements DialerStage {
     }
 
     @Override
-    public void greeted(Server server) {
+    public void greeted() {
         for (DialerStage stage : stages) {
-            stage.greeted(server);
+            stage.greeted();
         }
     }
 
@@ -58,7 +54,6 @@ final class DialerStages implements DialerStage {
 
     @Override
     public void opening(Server server) throws IOException, InterruptedException {
-        offered = server::has;
         for (DialerStage stage : stages) {
             stage.opening(server);
         }
@@ -80,7 +75,6 @@ final class DialerStages implements DialerStage {
 
     @Override
     public void closed() {
-        offered = feature -> true;
         for (DialerStage stage : stages) {
             stage.closed();
         }

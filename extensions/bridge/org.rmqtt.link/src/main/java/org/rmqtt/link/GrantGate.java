@@ -52,6 +52,11 @@ final class GrantGate implements LinkGate {
             ReasonCode.NOT_AUTHORIZED,
             "the link's listener or certificate gives it another tenant than its grant; check tenant of the grant");
 
+    /** Its reason code does not count as a failed login, so the site's retries cause no ban. */
+    private static final LinkConnection OLD_PROTOCOL = new Refused(
+            ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+            "the link protocol of the dialing side is too old; update the broker that dials");
+
     /** A control connection's session ends with it. */
     private static final ClientLimits CONTROL_LIMITS = ClientLimits.NONE
             .withMaxQueueMessages(Announcement.MAX_QUEUED)
@@ -160,8 +165,9 @@ final class GrantGate implements LinkGate {
         if (!grant.allows(Tenant.of(client.clientId()))) {
             return WRONG_TENANT;
         }
-        LinkPeer peer = new LinkPeer(client, connect, grant.settings());
-        return new GrantedConnection(peer, grant, stages.apply(peer));
+        return LinkPeer.of(client, connect, grant.settings())
+                .<LinkConnection>map(peer -> new GrantedConnection(peer, grant, stages.apply(peer)))
+                .orElse(OLD_PROTOCOL);
     }
 
     /** Logs what has been withheld since the last call. */

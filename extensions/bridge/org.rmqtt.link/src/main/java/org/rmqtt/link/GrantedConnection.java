@@ -136,10 +136,12 @@ final class GrantedConnection implements LinkConnection {
         }
         for (LinkStage stage : stages) {
             Interception answer = stage.onPublish(current);
-            if (answer instanceof Interception.Replace replacement) {
-                current = replacement.message();
-            } else if (!(answer instanceof Interception.Proceed)) {
-                return answer;
+            switch (answer) {
+                case Interception.Proceed _ -> {}
+                case Interception.Replace(Message replacement) -> current = replacement;
+                case Interception.Refuse _, Interception.Later _ -> {
+                    return answer;
+                }
             }
         }
         return isOwn ? RESERVED : result(message, current);
@@ -160,10 +162,12 @@ final class GrantedConnection implements LinkConnection {
         Message current = message;
         for (LinkStage stage : stages) {
             Interception answer = stage.onDeliver(current);
-            if (answer instanceof Interception.Replace replacement) {
-                current = replacement.message();
-            } else if (!(answer instanceof Interception.Proceed)) {
-                return answer;
+            switch (answer) {
+                case Interception.Proceed _ -> {}
+                case Interception.Replace(Message replacement) -> current = replacement;
+                case Interception.Refuse _, Interception.Later _ -> {
+                    return answer;
+                }
             }
         }
         Message sent = isOwn ? current : mapping.localToSite(current);

@@ -20,16 +20,14 @@ final class HolderStage implements LinkStage {
 
     @Override
     public SiteClaim claim(SiteHolder holder) {
-        SiteIdentity site =
-                SiteIdentity.of(peer.connect().properties().userProperties()).orElse(null);
         String address = peer.client().connection().remoteText();
-        SiteClaim claim = context.names().claim(peer.name(), peer.grant().duration("linger"), holder, site, address);
+        SiteClaim claim =
+                context.names().claim(peer.name(), peer.grant().duration("linger"), holder, peer.site(), address);
         if (!peer.isControl() && claim instanceof SiteClaim.Accept accept && accept.replacesSite()) {
             LOG.warn(
-                    "Link {} passes from the site at {} to {} at {}",
+                    "Link {} passes from the site at {} to a site with other data at {}",
                     peer.name(),
                     holder.address(),
-                    site == null ? "a site of an earlier release" : "a site with other data",
                     address);
         }
         return claim;

@@ -38,7 +38,7 @@ final class InterestBarrier {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** The stage completes when the announced filters are in effect. A server that sends no stamps has the index 0. */
+    /** The stage completes when the announced filters are in effect. */
     synchronized void announced(long index, CompletionStage<?> applied) {
         boolean wasAwaited = waiter != null && latest.index < needed;
         if (index < latest.index) {

@@ -18,7 +18,7 @@ final class LinkStages {
         // last, since a stamp is lost with a message that a later stage refuses
         if (peer.isControl()) {
             stages.add(new InterestRequests(context, peer.client().clientId()));
-        } else if (Feature.of(peer.connect().properties().userProperties()).contains(Feature.INTEREST)) {
+        } else {
             stages.add(new InterestStamps(context.filters().cursor(Announcer.incoming(peer.grant(), peer.mapping()))));
         }
         return stages;

@@ -41,7 +41,7 @@ final class RetainedDialerStage implements DialerStage {
     private final Side side;
     private final ServerClock clock = new ServerClock();
 
-    /** Null unless a server that compares has greeted. */
+    /** Null until the server has greeted, and in a connection test. */
     private volatile @Nullable ComparisonTask task;
 
     private volatile @Nullable Server server;
@@ -71,8 +71,8 @@ final class RetainedDialerStage implements DialerStage {
     }
 
     @Override
-    public synchronized void greeted(Server greeter) {
-        if (task == null && greeter.has(Feature.RETAINED) && !site.isTest()) {
+    public synchronized void greeted() {
+        if (task == null && !site.isTest()) {
             long nodeId = context.runtime().nodeId();
             task = new ComparisonTask(
                     context.sweeper(), wake -> new Comparison(state, side, site.name(), nodeId, this::send, wake));
@@ -81,14 +81,12 @@ final class RetainedDialerStage implements DialerStage {
 
     @Override
     public void opening(Server greeter) throws IOException, InterruptedException {
-        if (task != null) {
-            server = greeter;
-            ping(greeter);
-            try {
-                control.get(site.settings().duration("connect_timeout").toMillis(), TimeUnit.MILLISECONDS);
-            } catch (ExecutionException | TimeoutException e) {
-                throw new IOException("timeout: the server has not told its time", e);
-            }
+        server = greeter;
+        ping(greeter);
+        try {
+            control.get(site.settings().duration("connect_timeout").toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("timeout: the server has not told its time", e);
         }
     }
 
@@ -164,9 +162,6 @@ final class RetainedDialerStage implements DialerStage {
 
     @Override
     public Message outgoing(Message message) {
-        if (task == null) {
-            return message;
-        }
         return message.retain() || Repairs.isRepair(message)
                 ? Stamps.outgoing(message, state, offset())
                 : Stamps.outgoing(message, state, 0);
@@ -174,9 +169,6 @@ final class RetainedDialerStage implements DialerStage {
 
     @Override
     public @Nullable Message incoming(Message message) {
-        if (task == null) {
-            return Stamps.incomingUnstamped(message);
-        }
         if (message.properties().userProperties().isEmpty()) {
             return message;
         }

@@ -1,6 +1,5 @@
 package org.rmqtt.link;
 
-import java.util.List;
 import java.util.Objects;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.FilterSet;
@@ -11,8 +10,6 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.time.BrokerTime;
@@ -37,9 +34,7 @@ final class RetainedLinkStage implements LinkStage {
     private final @Nullable Tenant tenant;
     private final boolean isControl;
 
-    /** Null unless it is the data connection of a side that compares. */
-    private final @Nullable String controlId;
-
+    /** Null for a control connection. */
     private @Nullable ComparisonTask task;
 
     RetainedLinkStage(LinkContext context, LinkPeer peer) {
@@ -48,29 +43,22 @@ final class RetainedLinkStage implements LinkStage {
         this.peer = peer;
         this.tenant = Tenant.of(peer.client().clientId());
         this.isControl = peer.isControl();
-        List<UserProperty> properties = peer.connect().properties().userProperties();
-        this.controlId = isControl || !Feature.of(properties).contains(Feature.RETAINED)
-                ? null
-                : properties.stream()
-                        .filter(property -> property.name().equals(CONTROL))
-                        .map(property -> peer.sessionId() + "/" + property.value())
-                        .findFirst()
-                        .orElse(null);
     }
 
     @Override
     public void onConnected() {
+        if (isControl) {
+            return;
+        }
         TopicMapping mapping = peer.mapping();
         Side side = new Side(
                 peer.sessionId(), mounted("in"), mounted("out"), mapping::mountedToSite, mapping::siteToMounted);
-        String receiver = controlId;
-        if (receiver != null) {
-            long nodeId = context.runtime().nodeId();
-            task = new ComparisonTask(
-                    context.sweeper(),
-                    wake -> new Comparison(state, side, side.link(), nodeId, frame -> send(receiver, frame), wake));
-            task.start();
-        }
+        String receiver = peer.sessionId() + "/" + peer.control();
+        long nodeId = context.runtime().nodeId();
+        task = new ComparisonTask(
+                context.sweeper(),
+                wake -> new Comparison(state, side, side.link(), nodeId, frame -> send(receiver, frame), wake));
+        task.start();
     }
 
     private FilterSet mounted(String key) {
@@ -111,11 +99,8 @@ final class RetainedLinkStage implements LinkStage {
         if (isControl) {
             return message.topic().equals(Frame.TOPIC) ? tellTime(message.payload()) : Interception.PROCEED;
         }
-        if (task == null) {
-            return replace(message, Stamps.incomingUnstamped(message));
-        }
         if (message.topic().equals(Frame.TOPIC)) {
-            task.comparison().receive(message.payload());
+            Objects.requireNonNull(task).comparison().receive(message.payload());
             return LinkConnection.CONSUMED;
         }
         Message next = Stamps.incoming(message, 0);
@@ -137,13 +122,11 @@ final class RetainedLinkStage implements LinkStage {
 
     @Override
     public Interception onDeliver(Message message) {
-        boolean isRepair = Repairs.isRepair(message);
-        if (task == null) {
-            return isRepair
-                    ? Interception.refuse(ReasonCode.UNSPECIFIED_ERROR, "the other side cannot apply repairs")
-                    : Interception.PROCEED;
+        if (isControl) {
+            return Interception.PROCEED;
         }
-        if ((isRepair || message.retain()) && !task.comparison().sends(message, mount(message.topic()))) {
+        if ((Repairs.isRepair(message) || message.retain())
+                && !Objects.requireNonNull(task).comparison().sends(message, mount(message.topic()))) {
             return replace(message, Stamps.voided(message));
         }
         return replace(message, Stamps.outgoing(message, state, 0));

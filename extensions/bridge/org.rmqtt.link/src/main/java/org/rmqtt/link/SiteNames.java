@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.SiteClaim;
 import org.rmqtt.api.link.SiteHolder;
 import org.slf4j.Logger;
@@ -25,9 +24,6 @@ final class SiteNames {
     private static final Logger LOG = LoggerFactory.getLogger(SiteNames.class);
     private static final int MAX_RIVALS = 16;
 
-    /** The default of {@code reconnect_interval}. */
-    private static final Duration UNKNOWN_RETRY = Duration.ofSeconds(5);
-
     /** A conflict is over when the refused site has missed two retries by this time. */
     private static final Duration RETRY_MARGIN = Duration.ofSeconds(3);
 
@@ -42,18 +38,14 @@ final class SiteNames {
         this.startNanos = clock.getAsLong();
     }
 
-    /**
-     * Decides on an authenticated connection.
-     *
-     * @param site null for a release without identities
-     */
-    SiteClaim claim(String name, Duration linger, SiteHolder holder, @Nullable SiteIdentity site, String address) {
+    /** Decides on an authenticated connection. */
+    SiteClaim claim(String name, Duration linger, SiteHolder holder, SiteIdentity site, String address) {
         long now = clock.getAsLong();
         // a site cannot connect while this side is down
         boolean isReserved =
                 holder.isConnected() || Math.min(holder.offline().toNanos(), now - startNanos) < linger.toNanos();
         Optional<SiteClaim> accepted = decide(holder, isReserved, site);
-        String instance = site == null ? "" : site.instance();
+        String instance = site.instance();
         if (accepted.isPresent()) {
             conflicts.computeIfPresent(name, (key, known) -> known.instance.equals(instance) ? null : known);
             return accepted.get();
@@ -66,25 +58,20 @@ final class SiteNames {
         if (warning(name).isEmpty()) {
             LOG.warn("Link {} {}", name, text);
         }
-        Duration retry = site == null ? UNKNOWN_RETRY : site.retry();
         conflicts.values().removeIf(known -> now - known.endNanos >= 0);
         conflicts.put(
                 name,
                 new Conflict(
                         instance,
                         text,
-                        now + retry.multipliedBy(2).plus(RETRY_MARGIN).toNanos()));
+                        now + site.retry().multipliedBy(2).plus(RETRY_MARGIN).toNanos()));
         return new SiteClaim.Refuse(owner);
     }
 
-    private static Optional<SiteClaim> decide(SiteHolder holder, boolean isReserved, @Nullable SiteIdentity site) {
+    private static Optional<SiteClaim> decide(SiteHolder holder, boolean isReserved, SiteIdentity site) {
         SiteIdentity held = SiteIdentity.parse(holder.site()).orElse(null);
         if (held == null) {
-            return site == null ? Optional.of(SiteClaim.UNIDENTIFIED) : accept(site, List.of(), List.of());
-        }
-        if (site == null) {
-            // it may be the holder after a rollback
-            return holder.isConnected() ? Optional.empty() : replace("");
+            return accept(site, List.of(), List.of());
         }
         if (site.instance().equals(held.instance())) {
             return accept(site, held.earlier(), held.rivals());

@@ -27,6 +27,8 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.plugin.Interception;
@@ -41,6 +43,10 @@ class GrantGateTest {
 
     private static final byte[] SECRET = "abc".getBytes(UTF_8);
     private static final String DATA = "$link/plant";
+    private static final UserProperty SITE = new UserProperty("$link/site", "instance=a");
+    private static final UserProperty FEATURES = new UserProperty("$link/features", "interest,retained");
+    private static final UserProperty CONTROL = new UserProperty("$link/control", "1");
+    private static final List<UserProperty> PROPERTIES = List.of(SITE, FEATURES, CONTROL);
 
     private final GrantGate gate = new GrantGate(peer -> List.of());
 
@@ -67,8 +73,12 @@ class GrantGateTest {
     }
 
     private LinkConnection open(String id) {
-        return gate.open(
-                client(id, null), new Connect(MqttVersion.V5, id, true, 0, null, SECRET, null, PropertySet.NONE));
+        return open(id, PROPERTIES);
+    }
+
+    private LinkConnection open(String id, List<UserProperty> properties) {
+        PropertySet set = PropertySet.builder().addUserProperties(properties).build();
+        return gate.open(client(id, null), new Connect(MqttVersion.V5, id, true, 0, null, SECRET, null, set));
     }
 
     private static Message message(String topic, @Nullable String responseTopic) {
@@ -78,14 +88,12 @@ class GrantGateTest {
     }
 
     private static String outcome(Interception answer) {
-        if (answer instanceof Interception.Replace replacement) {
-            return replacement.message().topic() + " "
-                    + replacement.message().properties().responseTopic();
-        }
-        if (answer instanceof Interception.Refuse refusal) {
-            return refusal.disconnect() ? "disconnect" : "refused";
-        }
-        return "unchanged";
+        return switch (answer) {
+            case Interception.Replace(Message message) ->
+                message.topic() + " " + message.properties().responseTopic();
+            case Interception.Refuse refusal -> refusal.disconnect() ? "disconnect" : "refused";
+            case Interception.Proceed _, Interception.Later _ -> "unchanged";
+        };
     }
 
     private static String published(LinkConnection link, String topic) {
@@ -190,6 +198,23 @@ class GrantGateTest {
 
         gate.configure(grants("secret_hash", HASH, "tenant", "acme"));
         assertThat(ids.stream().filter(isAdmitted)).containsExactly(ids.get(1), ids.get(2));
+    }
+
+    @Test
+    void aSiteWithAnOldProtocolIsRefused() {
+        gate.configure(grants("secret_hash", HASH));
+        UserProperty fewer = new UserProperty(FEATURES.name(), "interest");
+
+        assertThat(List.of(
+                        open(DATA + "/1", List.of()),
+                        open(DATA + "/1", List.of(FEATURES)),
+                        open(DATA + "/1", List.of(SITE, fewer)),
+                        open(DATA, List.of(SITE, FEATURES))))
+                .extracting(link -> link.admit().toCompletableFuture().join())
+                .containsOnly(new AuthDecision.Deny(
+                        ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
+                        "the link protocol of the dialing side is too old; update the broker that dials"));
+        assertThat(open(DATA + "/1", List.of(SITE, FEATURES)).admit()).isCompletedWithValue(AuthDecision.ALLOW);
     }
 
     @Test

@@ -18,10 +18,10 @@ class InterestFormatTest {
             file = "bridge-queues/link-interest.txt",
             writers = {Announcement.class, InterestStamps.class})
     void interest(Sample sample) {
-        UserProperty features = Feature.property(feature -> feature == Feature.INTEREST);
+        UserProperty features = Features.PROPERTY;
         sample.add("User Property of CONNECT", features.name() + "=" + features.value());
-        assertThat(Feature.of(List.of(new UserProperty(features.name(), "future," + features.value()))))
-                .containsExactly(Feature.INTEREST);
+        assertThat(Features.areListed(List.of(new UserProperty(features.name(), "future," + features.value()))))
+                .isTrue();
 
         Announcement greeting = new Announcement(payload -> sample.add(Announcement.TOPIC, payload));
         greeting.add(Announcement.FEATURES, List.of(features.value()));

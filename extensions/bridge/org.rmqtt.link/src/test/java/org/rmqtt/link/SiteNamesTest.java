@@ -12,7 +12,6 @@ class SiteNamesTest {
     private static final Duration LINGER = Duration.ofSeconds(30);
     private static final String FIRST = "instance=a1 node=1 retry=5";
     private static final String OTHER = "instance=b1 node=1 retry=5";
-    private static final String OLD_RELEASE = "";
 
     private long now;
     private SiteNames names = new SiteNames(() -> now);
@@ -25,7 +24,7 @@ class SiteNamesTest {
         SiteHolder holder = new SiteHolder(
                 stored, "10.0.0.1:1", isConnected, Duration.ofNanos(isConnected ? 0 : now - disconnectedNanos));
         SiteClaim claim =
-                names.claim("n", LINGER, holder, SiteIdentity.parse(identity).orElse(null), "10.0.0.2:2");
+                names.claim("n", LINGER, holder, SiteIdentity.parse(identity).orElseThrow(), "10.0.0.2:2");
         if (claim instanceof SiteClaim.Accept accept) {
             stored = accept.site();
             isConnected = true;
@@ -136,14 +135,9 @@ class SiteNamesTest {
     }
 
     @Test
-    void anEarlierReleaseDisplacesNoConnectedSiteWithAnIdentity() {
-        admitted(OLD_RELEASE);
-        assertThat(admitted(OLD_RELEASE)).isEqualTo(SiteClaim.UNIDENTIFIED);
+    void aStoredSessionWithoutAHolderGoesToTheFirstSite() {
+        isConnected = true;
         assertThat(admitted(FIRST).replacesSite()).isFalse();
-        refused(OLD_RELEASE);
-        assertThat(names.warning("n")).isNotEmpty();
-        disconnect();
-        assertThat(admitted(OLD_RELEASE).replacesSite()).isTrue();
     }
 
     @Test

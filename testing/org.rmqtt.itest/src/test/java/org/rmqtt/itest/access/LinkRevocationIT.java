@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.bridge.SiteLinks;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.ClusterNodes;
@@ -42,7 +43,7 @@ class LinkRevocationIT {
     }
 
     private static Peer.Setup site(String name) {
-        return Peer.of(5, "$link/" + name).resume().credentials(name, SECRET + name);
+        return SiteLinks.dialer("$link/" + name).resume().credentials(name, SECRET + name);
     }
 
     @Test

@@ -30,6 +30,7 @@ import org.rmqtt.itest.fixture.Props;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LinkGrantsIT {
 
+    private static final int IMPLEMENTATION_SPECIFIC_ERROR = 0x83;
     private static final int BAD_PASSWORD = 0x86;
     private static final int NOT_AUTHORIZED = 0x87;
     private static final int BANNED = 0x8A;
@@ -105,7 +106,7 @@ class LinkGrantsIT {
     }
 
     private static Peer.Setup asRaw(String secret) {
-        return Peer.of(5, "$link/raw").resume().credentials("admin", secret);
+        return SiteLinks.dialer("$link/raw").resume().credentials("admin", secret);
     }
 
     @Test
@@ -216,6 +217,12 @@ class LinkGrantsIT {
             office.publish("down/b/1", 1, "queued");
             office.publish("down/a/1", 1, "granted");
             assertThat(asRaw("r").refused(strictPort).at(1)).isEqualTo(BAD_PASSWORD);
+            // a site with an old protocol does not get the queue, and its Clean Start does not discard it
+            assertThat(Peer.of(5, "$link/raw")
+                            .credentials("admin", "s")
+                            .refused(strictPort)
+                            .at(1))
+                    .isEqualTo(IMPLEMENTATION_SPECIFIC_ERROR);
             try (Peer link = asRaw("s").connect(strictPort)) {
                 assertThat(link.await(PUBREL).shortAt(0)).isEqualTo(inFlight);
                 link.ack(PUBCOMP, inFlight, 0);
@@ -231,8 +238,8 @@ class LinkGrantsIT {
     @Test
     @Order(6)
     void onlyAManualBanOrAStoppedPluginKeepsALinkOut() throws Exception {
-        Peer.Setup bySecret = Peer.of(5, "$link/idle/1").credentials("", "i");
-        Peer.Setup byUser = Peer.of(5, "$link/named").credentials("named", "any");
+        Peer.Setup bySecret = SiteLinks.dialer("$link/idle/1").credentials("", "i");
+        Peer.Setup byUser = SiteLinks.dialer("$link/named").credentials("named", "any");
         try (Peer control = bySecret.connect(strictPort)) {
             for (int i = 0; i < 20; i++) {
                 Peer.of(5, "device").refused(strictPort);

@@ -16,11 +16,11 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.test.support.Await;
 
-/** The sides of a link are updated from the first release with links, and rolled back, one at a time and with a backlog. It builds that release. */
+/** The sides of a link are updated from the previous release, and rolled back, one at a time and with a backlog. It builds that release. */
 @Tag("soak")
 class PreviousReleaseLinkIT {
 
-    private static final String RELEASE = "3fb64fec";
+    private static final String RELEASE = "c0602b3b";
     private static final String NAME = "plant";
     private static final int BATCH = 100;
 

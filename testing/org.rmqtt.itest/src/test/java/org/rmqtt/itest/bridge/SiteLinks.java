@@ -3,13 +3,24 @@ package org.rmqtt.itest.bridge;
 import com.google.gson.JsonObject;
 import java.util.function.Predicate;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 
 /** The settings and the state of {@code rmqtt-link}. A link's user has the link's name. */
-final class SiteLinks {
+public final class SiteLinks {
 
     static final String PLUGIN = "rmqtt-link";
 
     private SiteLinks() {}
+
+    /** The CONNECT of a test client that acts as the dialing side of a link. */
+    public static Peer.Setup dialer(String clientId) {
+        return Peer.of(5, clientId)
+                .props(Props.none()
+                        .user("$link/features", "interest,retained")
+                        .user("$link/site", "instance=test")
+                        .user("$link/control", "1"));
+    }
 
     /** The topics are TOML strings with commas between them. */
     static String link(String name, int port, String in, String out) {

@@ -219,15 +219,23 @@ public final class Comparison implements AutoCloseable {
     }
 
     private void read(Frame frame) {
-        if (frame instanceof Frame.Changed) {
-            request(Cause.LOSS);
-        } else if (round != null && frame instanceof Frame.Entries entries && round.awaits(entries.id())) {
-            round.receive(entries);
-        } else if (round != null && frame instanceof Frame.Summary summary && round.awaits(summary.id())) {
-            if (roundCause != Cause.NONE) {
-                pauseNanos = Math.min(MAX_PAUSE_NANOS, Math.max(CHECK_NANOS, PAUSE_FACTOR * (nowNanos - askedNanos)));
+        switch (frame) {
+            case Frame.Changed _ -> request(Cause.LOSS);
+            case Frame.Entries entries -> {
+                if (round != null && round.awaits(entries.id())) {
+                    round.receive(entries);
+                }
             }
-            round.receive(summary);
+            case Frame.Summary summary -> {
+                if (round != null && round.awaits(summary.id())) {
+                    if (roundCause != Cause.NONE) {
+                        pauseNanos = Math.min(
+                                MAX_PAUSE_NANOS, Math.max(CHECK_NANOS, PAUSE_FACTOR * (nowNanos - askedNanos)));
+                    }
+                    round.receive(summary);
+                }
+            }
+            case Frame.Query _, Frame.Ping _, Frame.Pong _ -> {}
         }
     }
 

@@ -64,40 +64,45 @@ public sealed interface Frame {
     }
 
     private static void write(Frame frame, DataOutputStream out) throws IOException {
-        if (frame instanceof Query query) {
-            out.writeByte('Q');
-            out.writeInt(query.id);
-            write(query.filters, out);
-            write(query.twoWay, out);
-            out.writeInt(query.buckets);
-            write(query.listed.toByteArray(), out);
-        } else if (frame instanceof Summary summary) {
-            out.writeByte('S');
-            out.writeInt(summary.id);
-            out.writeInt(summary.count);
-            out.writeInt(summary.digests.size());
-            for (long digest : summary.digests) {
-                out.writeLong(digest);
+        switch (frame) {
+            case Query query -> {
+                out.writeByte('Q');
+                out.writeInt(query.id);
+                write(query.filters, out);
+                write(query.twoWay, out);
+                out.writeInt(query.buckets);
+                write(query.listed.toByteArray(), out);
             }
-        } else if (frame instanceof Entries entries) {
-            out.writeByte('E');
-            out.writeInt(entries.id);
-            out.writeBoolean(entries.isLast);
-            out.writeInt(entries.hashes.size());
-            for (Map.Entry<String, Long> each : entries.hashes.entrySet()) {
-                write(each.getKey().getBytes(UTF_8), out);
-                out.writeLong(each.getValue());
+            case Summary summary -> {
+                out.writeByte('S');
+                out.writeInt(summary.id);
+                out.writeInt(summary.count);
+                out.writeInt(summary.digests.size());
+                for (long digest : summary.digests) {
+                    out.writeLong(digest);
+                }
             }
-        } else if (frame instanceof Ping ping) {
-            out.writeByte('T');
-            out.writeLong(ping.nanos);
-        } else if (frame instanceof Pong pong) {
-            out.writeByte('U');
-            out.writeLong(pong.nanos);
-            out.writeLong(pong.millis);
-            write(pong.control.getBytes(UTF_8), out);
-        } else {
-            out.writeByte('C');
+            case Entries entries -> {
+                out.writeByte('E');
+                out.writeInt(entries.id);
+                out.writeBoolean(entries.isLast);
+                out.writeInt(entries.hashes.size());
+                for (Map.Entry<String, Long> each : entries.hashes.entrySet()) {
+                    write(each.getKey().getBytes(UTF_8), out);
+                    out.writeLong(each.getValue());
+                }
+            }
+            case Ping ping -> {
+                out.writeByte('T');
+                out.writeLong(ping.nanos);
+            }
+            case Pong pong -> {
+                out.writeByte('U');
+                out.writeLong(pong.nanos);
+                out.writeLong(pong.millis);
+                write(pong.control.getBytes(UTF_8), out);
+            }
+            case Changed _ -> out.writeByte('C');
         }
     }
 

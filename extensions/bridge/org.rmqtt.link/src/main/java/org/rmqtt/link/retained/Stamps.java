@@ -16,7 +16,7 @@ public final class Stamps {
     private Stamps() {}
 
     /**
-     * A message for a side that reads stamps.
+     * A message as it is sent.
      *
      * @param offsetMillis how far the accepting side's clock is ahead of {@link RetainedState#nowMillis}
      */
@@ -38,7 +38,7 @@ public final class Stamps {
         return VOID.addTo(repair.withPayload(new byte[0]).withProperties(MessageProperties.NONE));
     }
 
-    /** A message of a side that reads stamps, as the core gets it; null if it is void. */
+    /** A received message as the core gets it; null if it is void. */
     public static @Nullable Message incoming(Message message, long offsetMillis) {
         Optional<WriteStamp> found = WriteStamp.of(message);
         if (found.isEmpty()) {
@@ -62,11 +62,6 @@ public final class Stamps {
                         plain.origin(),
                         plain.createdMillis(),
                         plain.number()));
-    }
-
-    /** A message of a side without stamps, as the core gets it. */
-    public static Message incomingUnstamped(Message message) {
-        return message.retain() ? escaped(message) : message;
     }
 
     private static Message escaped(Message message) {

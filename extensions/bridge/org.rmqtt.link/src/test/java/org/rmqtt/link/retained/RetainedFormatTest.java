@@ -78,11 +78,9 @@ class RetainedFormatTest {
         assertThat(Stamps.incoming(Stamps.outgoing(event, site, 0), 0)).isEqualTo(event);
 
         Message state = new Message("t", new byte[1], QoS.AT_MOST_ONCE, true, own, ModelSite.CLIENT, 5);
-        for (Message arrived :
-                List.of(Stamps.incoming(Stamps.outgoing(state, site, 0), 0), Stamps.incomingUnstamped(state))) {
-            assertThat(WriteStamp.of(arrived).orElseThrow().isRepair()).isFalse();
-            assertThat(WriteStamp.removeFrom(arrived)).isEqualTo(state);
-        }
+        Message arrived = Stamps.incoming(Stamps.outgoing(state, site, 0), 0);
+        assertThat(WriteStamp.of(arrived).orElseThrow().isRepair()).isFalse();
+        assertThat(WriteStamp.removeFrom(arrived)).isEqualTo(state);
     }
 
     @Test

@@ -1,0 +1,30 @@
+package org.rmqtt.link;
+
+import java.util.List;
+import org.rmqtt.api.link.LinkIds;
+import org.rmqtt.api.mqtt.UserProperty;
+
+/**
+ * The protocol features that both sides must have. The dialing side lists them in both CONNECT packets, and the accepting side in its
+ * greeting. A reader ignores unknown names.
+ */
+final class Features {
+    /** {@link InterestStamps}, and the comparison of retained messages. */
+    private static final List<String> REQUIRED = List.of("interest", "retained");
+
+    static final String LIST = String.join(",", REQUIRED);
+    static final UserProperty PROPERTY = new UserProperty(LinkIds.PREFIX + "features", LIST);
+
+    private Features() {}
+
+    /** Whether a comma-separated list has all required features. */
+    static boolean areListed(String names) {
+        return List.of(names.split(",", -1)).containsAll(REQUIRED);
+    }
+
+    /** The same for the User Properties of a CONNECT. */
+    static boolean areListed(List<UserProperty> connect) {
+        return connect.stream()
+                .anyMatch(property -> property.name().equals(PROPERTY.name()) && areListed(property.value()));
+    }
+}
