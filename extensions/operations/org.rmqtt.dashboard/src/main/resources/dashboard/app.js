@@ -60,7 +60,7 @@ function drawMenu() {
   );
 }
 
-// During a rolling update, the node that answers may not have this endpoint.
+// A node that is starting may not have this endpoint yet.
 const loadHosts = () => get("/hosts").catch(() => []);
 
 async function identify() {

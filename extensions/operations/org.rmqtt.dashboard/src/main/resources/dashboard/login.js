@@ -37,7 +37,7 @@ export function restorePage() {
 
 // The ways to sign in that this node offers. `identify` asks who the caller is now.
 export async function signInPage(identify) {
-  // During a rolling update, the node that answers may not have this route.
+  // A node that is starting may not have this route yet.
   const { accounts, sso } = await send("GET", "/login").catch(() => ({}));
   const confirm = (problem) =>
     identify().catch((error) => {

@@ -12,9 +12,6 @@ const PAGES = { listeners: "listeners", certificate: "listeners", plugin: "plugi
 const about = (alarm, text = fromServer(alarm.text)) =>
   alarm.kind === "drops" && alarm.subject ? link(text, "client", { id: alarm.subject }) : link(text, PAGES[alarm.kind] ?? "alarms");
 
-// The causes in a row of /sessions/drops. A node of an earlier release sends only the reasons.
-export const causesOf = (row) => row.causes ?? Object.entries(row.reasons).map(([reason, count]) => ({ reason, count, key: "", ts: row.ts }));
-
 // The line above each page.
 export async function strip() {
   const { node_count, errors, now } = await get("/alarms", { limit: 1 });
@@ -35,7 +32,7 @@ export async function alarms() {
   const heads = ["Alarm", "Node", "Since", "Duration", ""];
   const help = (alarm) => link(t("What to do"), "remedy", { kind: alarm.kind });
   const row = (alarm) => keyed(alarm.kind + alarm.since, [about(alarm), nodeName(alarm.node_id), time(alarm.since), duration((alarm.until ?? Date.now()) - alarm.since), help(alarm)]);
-  const loser = (each) => [clientLink(each.clientid), each.total || "?", causesOf(each).map(({ reason }) => t(reason)).join(", "), each.last_topic, time(each.ts)];
+  const loser = (each) => [clientLink(each.clientid), each.total || "?", each.causes.map(({ reason }) => t(reason)).join(", "), each.last_topic, time(each.ts)];
   return [
     missing(errors),
     pagedList({ name: "now", items: now, text, heads, row, empty: "No alarms" }),

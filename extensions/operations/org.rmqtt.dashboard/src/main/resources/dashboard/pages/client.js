@@ -6,7 +6,6 @@ import { ask, button, field, qos, risky } from "../forms.js";
 import { pagedList, position } from "../lists.js";
 import { nodeName } from "../nodes.js";
 import { banFields, bansOf } from "./access.js";
-import { causesOf } from "./alarms.js";
 import { backlogLink } from "./backlog.js";
 import { presence } from "./clients.js";
 import { throttleTable } from "./throttled.js";
@@ -90,7 +89,7 @@ export async function client({ id: clientid }) {
   const session = found.find((row) => !row.error);
   // each node that has held the session has its own record
   const [lost] = [...drops.items].sort((one, other) => other.ts - one.ts);
-  const reasons = drops.items.flatMap((row) => causesOf(row).map(({ reason, count, key, ts }) => [t(reason), count || "?", [t(CAUSES[reason] ?? "")], [key], time(ts), nodeName(row.node_id)]));
+  const reasons = drops.items.flatMap((row) => row.causes.map(({ reason, count, key, ts }) => [t(reason), count || "?", [t(CAUSES[reason] ?? "")], [key], time(ts), nodeName(row.node_id)]));
   const canSteer = may("operate") && !clientid.startsWith("$rmqtt/");
   const end = (topic) => risky("Unsubscribe", t("Unsubscribe from {0}? The client is not notified.", short(topic)), () => call("POST", "/mqtt/unsubscribe", { clientid, topic }));
   return [

@@ -138,7 +138,7 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
         if (status != 0) {
             throw new IOException(
                     status == 2
-                            ? "the node is still starting, or runs an earlier release; stop it, or use `rmqttd store backup`"
+                            ? "the node is still starting; wait, stop it, or use `rmqttd store backup`"
                             : answer.toString(UTF_8).strip() + ". The backup of a stopped node needs no space in "
                                     + dataDir);
         }

@@ -45,7 +45,7 @@ record LinkTarget(CommandLineOptions node, Path dataDir) {
             if (status != 0) {
                 throw new IOException(
                         status == UNKNOWN_COMMAND
-                                ? "the node is still starting, or runs an earlier release"
+                                ? "the node is still starting"
                                 : answer.toString(UTF_8).strip());
             }
         }

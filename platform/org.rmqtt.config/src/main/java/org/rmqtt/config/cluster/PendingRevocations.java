@@ -164,8 +164,8 @@ final class PendingRevocations {
                             .toCompletableFuture()
                             .thenApply(failure -> new String(failure, UTF_8))
                             .orTimeout(PEER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                            .exceptionally(unreachable -> "the node is unreachable or runs an earlier release; "
-                                    + "it applies the revocation when that is committed"));
+                            .exceptionally(unreachable ->
+                                    "the node is unreachable; it applies the revocation when that is committed"));
         }
         return answers;
     }

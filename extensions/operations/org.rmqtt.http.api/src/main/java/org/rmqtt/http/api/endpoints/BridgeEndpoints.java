@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.rmqtt.api.config.ClusterConfig;
-import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -91,15 +90,7 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                 "Opens a separate test connection for a bridge on each node",
                 List.of(),
                 this::test));
-        new DeadLetterEndpoints(queries, "bridge", this::row, BridgeEndpoints::checkRetry)
-                .addTo(all, ONE, "dead_letters");
-    }
-
-    private static void checkRetry(JsonObject bridge) {
-        if (Json.rows(bridge.get("nodes")).anyMatch(node -> !node.has(DeadLetterEndpoints.COUNT))) {
-            throw new ApiException(
-                    409, "a node of an earlier release would drop the messages; finish the rolling update first");
-        }
+        new DeadLetterEndpoints(queries, "bridge", this::row, _ -> {}).addTo(all, ONE, "dead_letters");
     }
 
     private CompletionStage<List<JsonObject>> rows() {

@@ -17,7 +17,6 @@ import org.rmqtt.api.broker.MessagePage;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
-import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
@@ -84,8 +83,7 @@ public record BrowseEndpoints(NodeQueries queries, BrokerRuntime runtime) {
 
     private static JsonObject arguments(Request request) {
         long maxPayload = request.number("max_payload", DEFAULT_PAYLOAD_BYTES, 0, MAX_PAYLOAD_BYTES);
-        // earlier releases answer an unknown query with a readable error only if it names a plug-in
-        return Json.of("limit", request.limit(DEFAULT_ROWS), "max_payload", maxPayload, "plugin", ApiSettings.PLUGIN);
+        return Json.of("limit", request.limit(DEFAULT_ROWS), "max_payload", maxPayload);
     }
 
     private CompletionStage<Reply> browseClient(Request request) {
@@ -174,7 +172,7 @@ public record BrowseEndpoints(NodeQueries queries, BrokerRuntime runtime) {
                     ? new ApiException(
                             409,
                             "the session is on node " + owner
-                                    + ", whose earlier release cannot list messages; finish the rolling update first")
+                                    + ", whose HTTP API is starting or stopping; try again later")
                     : new CompletionException(failure);
         });
     }

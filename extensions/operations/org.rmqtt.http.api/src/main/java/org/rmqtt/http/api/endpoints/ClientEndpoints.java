@@ -151,31 +151,25 @@ public final class ClientEndpoints {
 
     /** How many have ended on all nodes; and where, and why, not all have. */
     private CompletionStage<Reply> purge(Request request) {
-        JsonObject with = offline(request);
-        // an earlier release would ignore the filters of the request that it knows, and delete everything
-        boolean hasFilters = !Set.of("_limit", "connected").containsAll(with.keySet());
-        return queries.askAll(hasFilters ? "offlines.purge.matching" : "offlines.purge", with)
-                .thenApply(answers -> {
-                    long count = 0;
-                    JsonArray troubles = new JsonArray();
-                    for (Map.Entry<Long, Object> answer : answers.entrySet()) {
-                        JsonObject own = answer.getValue() instanceof JsonObject json ? json : null;
-                        count += own == null ? 0 : own.get("count").getAsLong();
-                        if (own == null || own.has("error")) {
-                            troubles.add(NodeAnswers.trouble(
-                                    answer.getKey(),
-                                    own == null
-                                            ? answer.getValue()
-                                            : own.get("error").getAsString()));
-                        }
-                    }
-                    JsonObject json = new JsonObject();
-                    json.addProperty("count", count);
-                    if (!troubles.isEmpty()) {
-                        json.add("errors", troubles);
-                    }
-                    return Reply.json(json);
-                });
+        return queries.askAll("offlines.purge.matching", offline(request)).thenApply(answers -> {
+            long count = 0;
+            JsonArray troubles = new JsonArray();
+            for (Map.Entry<Long, Object> answer : answers.entrySet()) {
+                JsonObject own = answer.getValue() instanceof JsonObject json ? json : null;
+                count += own == null ? 0 : own.get("count").getAsLong();
+                if (own == null || own.has("error")) {
+                    troubles.add(NodeAnswers.trouble(
+                            answer.getKey(),
+                            own == null ? answer.getValue() : own.get("error").getAsString()));
+                }
+            }
+            JsonObject json = new JsonObject();
+            json.addProperty("count", count);
+            if (!troubles.isEmpty()) {
+                json.add("errors", troubles);
+            }
+            return Reply.json(json);
+        });
     }
 
     /** The session of a client on the node that owns it, or null. */

@@ -30,7 +30,7 @@ record DeadLetterEndpoints(
         String kind,
         Function<Request, CompletionStage<JsonObject>> status,
         Consumer<JsonObject> retryCheck) {
-    static final String COUNT = "dead_letters";
+    private static final String COUNT = "dead_letters";
     private static final int DEFAULT_ROWS = 100;
     private static final int DEFAULT_PAYLOAD_BYTES = 4096;
 
@@ -71,7 +71,7 @@ record DeadLetterEndpoints(
         return query;
     }
 
-    /** The responses of the nodes that have dead letters; a node of an earlier release has none. */
+    /** The responses of the nodes that have dead letters. */
     private CompletionStage<Stream<JsonElement>> ask(JsonObject owner, String what, JsonObject query) {
         CompletionStage<Stream<JsonElement>> none = CompletableFuture.completedFuture(Stream.empty());
         return Json.rows(owner.get("nodes"))

@@ -2,7 +2,6 @@ package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -104,16 +103,10 @@ public record DiagnosticArchive(BundleContext context, NodeQueries queries, Conf
 
     /** A part that fails or times out is replaced by the reason, since the archive is needed most when a node is stuck. */
     private CompletableFuture<Object> collect(long node, String part) {
-        return queries.ask(node, part, arguments(part))
+        return queries.ask(node, part, Json.of("limit", RecentRows.MOST))
                 .toCompletableFuture()
                 .<Object>handle((answer, failure) -> failure == null ? answer : Failures.reason(failure))
                 .completeOnTimeout("timed out after " + TIMEOUT_SECONDS + " s", TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    }
-
-    private static JsonObject arguments(String part) {
-        return part.equals(ThrottleEndpoint.QUERY)
-                ? ThrottleEndpoint.arguments(RecentRows.MOST)
-                : Json.of("limit", RecentRows.MOST);
     }
 
     private static void write(Map<String, Object> files, OutputStream out) throws IOException {

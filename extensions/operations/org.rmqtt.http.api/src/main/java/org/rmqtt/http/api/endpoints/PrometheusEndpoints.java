@@ -82,7 +82,7 @@ public final class PrometheusEndpoints {
         }
     }
 
-    /** A node that is older has none. */
+    /** A node whose HTTP API is starting may lack some kinds. */
     private static void meters(Prometheus page, String node, Object answer) {
         for (String kind : List.of("jvm", "bridges", "queues", "tenants", "plugins", "alarms")) {
             if (answer instanceof JsonObject json && json.has(kind)) {
@@ -92,7 +92,7 @@ public final class PrometheusEndpoints {
     }
 
     private static void build(Prometheus page, String node, Object answer) {
-        if (answer instanceof JsonObject json && json.getAsJsonObject("node").has("java_version")) {
+        if (answer instanceof JsonObject json) {
             JsonObject facts = json.getAsJsonObject("node");
             page.build(
                     node,
@@ -107,14 +107,9 @@ public final class PrometheusEndpoints {
     }
 
     /** All nodes have the same steps, so that those of one label can be added. */
-    static void times(Map<String, HistogramView> views, JsonObject histograms) {
+    private static void times(Map<String, HistogramView> views, JsonObject histograms) {
         for (Map.Entry<String, JsonElement> entry : histograms.entrySet()) {
             JsonObject json = entry.getValue().getAsJsonObject();
-            if (!json.has("unit")) {
-                // of a node that is older and has times only
-                json.add("sum", json.get("sumSeconds"));
-                json.addProperty("unit", HistogramView.SECONDS);
-            }
             HistogramView view = Json.GSON.fromJson(json, HistogramView.class);
             views.merge(entry.getKey(), view, HistogramView::plus);
         }

@@ -11,7 +11,6 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
-import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -50,8 +49,7 @@ public record RmqttDelayedEndpoints(NodeQueries queries, BrokerRuntime runtime, 
     private CompletionStage<Reply> list(Request request) {
         long offset = request.number("offset", 0, 0, request.maxRows());
         long limit = "0".equals(request.text("limit")) ? request.maxRows() : request.limit();
-        JsonObject with =
-                Json.of("plugin", ApiSettings.PLUGIN, "filter", request.filter(), "limit", offset + limit + 1);
+        JsonObject with = Json.of("filter", request.filter(), "limit", offset + limit + 1);
         return queries.gather(LIST, with).thenApply(nodes -> {
             List<JsonObject> rows = nodes.rows("items")
                     .sorted(NodeAnswers.by(DUE)
@@ -77,8 +75,7 @@ public record RmqttDelayedEndpoints(NodeQueries queries, BrokerRuntime runtime, 
     }
 
     private CompletionStage<Reply> detail(Request request) {
-        JsonObject with =
-                Json.of("plugin", ApiSettings.PLUGIN, TOPIC, request.asked(TOPIC), DUE, required(request, DUE));
+        JsonObject with = Json.of(TOPIC, request.asked(TOPIC), DUE, required(request, DUE));
         if (request.text(CLIENT) != null) {
             with.addProperty(CLIENT, request.text(CLIENT));
         }

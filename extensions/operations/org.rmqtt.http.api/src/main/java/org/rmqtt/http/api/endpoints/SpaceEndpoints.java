@@ -13,7 +13,6 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.http.api.http.ApiException;
-import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
@@ -41,7 +40,7 @@ public record SpaceEndpoints(NodeQueries queries, BrokerRuntime runtime) {
                 "get_space",
                 "Lists the shared stores of each node with their largest owners",
                 List.of("limit"),
-                request -> queries.gather(LIST, ThrottleEndpoint.arguments(request.limit(OWNERS)))
+                request -> queries.gather(LIST, Json.of("limit", request.limit(OWNERS)))
                         .thenApply(nodes ->
                                 nodes.reply("items", nodes.rows("items").toList()))));
         all.add(new Endpoint(
@@ -90,7 +89,6 @@ public record SpaceEndpoints(NodeQueries queries, BrokerRuntime runtime) {
         }
         JsonObject arguments = encode(owner);
         arguments.addProperty("offline_only", Boolean.TRUE.equals(request.flag("offline_only")));
-        arguments.addProperty("plugin", ApiSettings.PLUGIN);
         // every node has the retained messages, and replicates their deletion
         CompletionStage<NodeAnswers> answers = owner.data() == SpaceOwner.Data.RETAINED
                 ? deleteLocal(arguments)

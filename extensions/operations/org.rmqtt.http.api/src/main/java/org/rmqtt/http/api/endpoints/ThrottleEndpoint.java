@@ -11,7 +11,6 @@ import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.api.throttle.ThrottledClient;
 import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
-import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -41,17 +40,12 @@ public record ThrottleEndpoint(NodeQueries queries, Supplier<List<ThrottledClien
                 this::listAll));
     }
 
-    /** Earlier releases answer an unknown query with a readable error only if it names a plug-in. */
-    static JsonObject arguments(int limit) {
-        return Json.of("limit", limit, "plugin", ApiSettings.PLUGIN);
-    }
-
     private CompletionStage<Reply> listAll(Request request) {
         if (request.text("reason") != null && !REASONS.contains(request.text("reason"))) {
             throw ApiException.bad("query parameter reason must be one of " + String.join(", ", REASONS));
         }
         int limit = request.limit(ROWS);
-        JsonObject arguments = arguments(limit);
+        JsonObject arguments = Json.of("limit", limit);
         FILTERS.stream()
                 .filter(name -> request.text(name) != null)
                 .forEach(name -> arguments.addProperty(name, request.text(name)));

@@ -104,22 +104,6 @@ record AccountState(
         return new AccountState(known, lineage, standalone, all, committed);
     }
 
-    /** Adds the accounts of a node whose release changes them outside the log. */
-    AccountState withUncommitted(Collection<Account> others) {
-        Map<String, Account> accounts = new TreeMap<>(known);
-        Map<String, Account> inLog = committed.accounts();
-        for (Account other : others) {
-            // a version that the log restricts is kept as it is, so that the import can supersede it on that node too
-            accounts.merge(
-                    other.name(),
-                    other,
-                    (own, same) -> own.equals(inLog.get(own.name())) && own.changed() < other.changed()
-                            ? other
-                            : own.restrictedBy(other));
-        }
-        return new AccountState(accounts, lineage, standalone, pending, committed);
-    }
-
     /** For a node without a log, where the latest version of an account wins. Pending withdrawals become final. */
     AccountState withLatest(Collection<Account> others, long now) {
         Map<String, Account> accounts = effective();

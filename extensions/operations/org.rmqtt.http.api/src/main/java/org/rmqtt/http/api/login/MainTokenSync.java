@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.rmqtt.api.config.ScopeLog.Snapshot;
-import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
@@ -55,11 +54,6 @@ final class MainTokenSync {
                 .orElseGet(() -> Json.of(HASH, own));
     }
 
-    /** An earlier release reports an unknown query only if it names a plug-in. */
-    private static JsonObject question() {
-        return Json.of("plugin", ApiSettings.PLUGIN);
-    }
-
     /** Asks the other nodes for their main tokens, without waiting. A node that fails to answer is asked again by the next call. */
     void pull() {
         if (!committer.usesLog()) {
@@ -67,7 +61,7 @@ final class MainTokenSync {
         }
         for (long node : queries.nodes()) {
             if (node != queries.self() && inFlight.add(node)) {
-                CompletableFuture<Void> unused = queries.ask(node, QUERY, question())
+                CompletableFuture<Void> unused = queries.ask(node, QUERY)
                         .toCompletableFuture()
                         .thenAccept(answer -> learn(answer.getAsJsonObject()))
                         .whenComplete((done, failure) -> inFlight.remove(node));
@@ -100,7 +94,7 @@ final class MainTokenSync {
         } else if (own.equals(agreed.getNow(""))) {
             commit(own, this::isOutdated);
         } else if (agreed.isDone()) {
-            agreed = queries.askAll(QUERY, question())
+            agreed = queries.askAll(QUERY)
                     .thenApply(answers -> answers.values().stream().allMatch(Json.of(HASH, own)::equals) ? own : "")
                     .exceptionally(failure -> "")
                     .toCompletableFuture();

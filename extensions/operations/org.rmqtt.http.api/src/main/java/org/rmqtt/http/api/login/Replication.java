@@ -15,7 +15,7 @@ import org.rmqtt.http.api.node.NodeQueries;
 
 /**
  * Sends logins and withdrawals directly to the other nodes, so that they need no quorum. It also relays the committed accounts, for a
- * node that cannot write its Raft log. The list of all accounts is for earlier releases and for clusters without a log. Thread-safe.
+ * node that cannot write its Raft log. The list of all accounts is for clusters without a log. Thread-safe.
  */
 final class Replication {
     private static final String PUSH = "logins.push";
@@ -85,7 +85,7 @@ final class Replication {
         JsonObject missed = Json.of(
                 ACCOUNTS, unlessKnown(accounts.all(), digests.get(ACCOUNTS).getAsString()),
                 LOGINS, unlessKnown(logins.all(), digests.get(LOGINS).getAsString()));
-        return digests.has(VERSION) ? withLog(missed, digests.get(VERSION).getAsLong()) : missed;
+        return withLog(missed, digests.get(VERSION).getAsLong());
     }
 
     private JsonObject withLog(JsonObject message, long knownVersion) {
@@ -106,8 +106,8 @@ final class Replication {
     }
 
     private void mergeAccounts(JsonObject changes) {
-        List<Account> listed = List.of(Json.GSON.fromJson(changes.get(ACCOUNTS), Account[].class));
         if (!usesLog.getAsBoolean()) {
+            List<Account> listed = List.of(Json.GSON.fromJson(changes.get(ACCOUNTS), Account[].class));
             accounts.update(state -> state.withLatest(listed, accounts.now()));
         } else if (changes.has(PENDING)) {
             if (changes.has(COMMITTED)) {
@@ -115,8 +115,6 @@ final class Replication {
             }
             List<AccountChange> pending = List.of(Json.GSON.fromJson(changes.get(PENDING), AccountChange[].class));
             accounts.update(state -> state.withPending(pending));
-        } else {
-            accounts.update(state -> state.withUncommitted(listed));
         }
     }
 

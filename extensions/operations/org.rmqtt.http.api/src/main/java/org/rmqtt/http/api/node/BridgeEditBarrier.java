@@ -89,7 +89,7 @@ public final class BridgeEditBarrier {
                 .handle((answer, failure) -> failure == null
                         ? Optional.ofNullable(answer.getAsJsonObject().get(NOT_APPLIED_KEY))
                                 .map(JsonElement::getAsString)
-                        // an earlier release cannot tell
+                        // a node whose HTTP API is starting cannot tell
                         : Optional.of(Failures.reason(failure))
                                 .filter(reason -> !reason.equals(
                                         NodeQueries.unsupported(QUERY).getMessage())));

@@ -23,6 +23,7 @@ public record ClientActions(BrokerRuntime runtime, AccessActions access) {
     public void offerTo(NodeQueries queries) {
         queries.offer("clients", with -> clients(with, ClientQuery.of(with)));
         queries.offer("offlines", with -> clients(with, view -> !view.connected()));
+        // the previous release sends this name for a request without filters
         queries.offer("offlines.purge", this::purge);
         queries.offer("offlines.purge.matching", this::purge);
         queries.offer("client", this::client);

@@ -42,11 +42,6 @@ public final class NodeQueries {
     /** How long a request waits for a node that is known to be unresponsive. */
     private static final long GRACE_MILLIS = 250;
 
-    /** How earlier releases answer an unknown query that names no plug-in. */
-    private static final String LEGACY_UNSUPPORTED =
-            "Cannot invoke \"com.google.gson.JsonElement.getAsString()\" because"
-                    + " the return value of \"com.google.gson.JsonObject.get(String)\" is null";
-
     private static final Logger LOG = LoggerFactory.getLogger(NodeQueries.class);
 
     private final long self;
@@ -171,8 +166,7 @@ public final class NodeQueries {
                     return answer;
                 })
                 .thenCompose(answer -> CompletableFuture.supplyAsync(
-                        () -> opened(what, Json.parse(answer).getAsJsonObject()),
-                        LargeReplies.forBytes(answer.length)));
+                        () -> opened(Json.parse(answer).getAsJsonObject()), LargeReplies.forBytes(answer.length)));
     }
 
     private CompletableFuture<byte[]> send(long node, String what, JsonObject with) {
@@ -254,12 +248,10 @@ public final class NodeQueries {
         return ApiException.bad("unsupported request between nodes: " + what);
     }
 
-    private static JsonElement opened(String what, JsonObject answer) {
+    private static JsonElement opened(JsonObject answer) {
         if (answer.has("error")) {
-            String error = answer.get("error").getAsString();
-            throw error.equals(LEGACY_UNSUPPORTED)
-                    ? unsupported(what)
-                    : new ApiException(answer.get("status").getAsInt(), error);
+            throw new ApiException(
+                    answer.get("status").getAsInt(), answer.get("error").getAsString());
         }
         return answer.get("answer");
     }

@@ -68,7 +68,7 @@ public final class PeerWatch implements AlarmSource {
                     }
                     return Optional.of(Skew.of(sent, answer.get("millis").getAsLong(), System.currentTimeMillis()));
                 })
-                // an older release knows only this question
+                // a node whose HTTP API is starting may answer only this question
                 .exceptionallyCompose(failure -> queries.ask(node, "broker").thenApply(answer -> Optional.empty()))
                 .whenComplete((skew, failure) -> {
                     skews.compute(node, (same, before) -> failure == null ? skew.orElse(null) : null);

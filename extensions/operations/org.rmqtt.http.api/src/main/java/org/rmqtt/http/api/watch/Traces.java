@@ -64,7 +64,6 @@ public final class Traces implements AutoCloseable {
     public void addTo(List<Endpoint> all) {
         queries.offerAtOnce("trace.start", this::start);
         queries.offerAtOnce("trace.fetch", this::fetch);
-        // under names of their own, which an earlier release rejects instead of starting another kind of trace
         queries.offerAtOnce("trace.live", this::start);
         queries.offerAtOnce("trace.live.fetch", definition -> {
             // a node that has started later joins the trace

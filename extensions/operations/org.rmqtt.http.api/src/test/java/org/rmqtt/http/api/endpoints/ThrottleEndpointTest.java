@@ -2,7 +2,6 @@ package org.rmqtt.http.api.endpoints;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.rmqtt.api.throttle.ThrottleReason.FAN_OUT;
 import static org.rmqtt.api.throttle.ThrottleReason.HANDSHAKES;
 
@@ -69,18 +68,6 @@ class ThrottleEndpointTest {
                         CompletableFuture.completedFuture(Json.bytes(JsonParser.parseString(peers.get(arguments[0]))));
                     default -> null;
                 }));
-    }
-
-    @Test
-    void explainsTheErrorOfAnEarlierReleaseForAnUnknownQuery() {
-        Throwable legacy = catchThrowable(() -> new JsonObject().get("plugin").getAsString());
-        answerWith(
-                Map.of(2L, Json.of("status", 500, "error", legacy.getMessage()).toString()));
-        assertThat(queries.ask(2, "refusals")
-                        .toCompletableFuture()
-                        .handle((answer, failure) -> failure)
-                        .join())
-                .hasRootCauseMessage("unsupported request between nodes: refusals");
     }
 
     @Test

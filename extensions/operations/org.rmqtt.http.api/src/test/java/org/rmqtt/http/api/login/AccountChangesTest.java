@@ -281,23 +281,6 @@ class AccountChangesTest {
     }
 
     @Test
-    void aNodeOfAnEarlierReleaseCanChangeAPasswordButNotUndoARemoval() {
-        createAdministrators();
-        first.remove("bob");
-        long later = cluster.now + 1000;
-        List<Account> pushed = List.of(
-                new Account("ada", Scope.ADMINISTER, "own", later), new Account("bob", Scope.ADMINISTER, "b", later));
-
-        first.accounts.update(state -> state.withUncommitted(pushed));
-        assertThat(first.access("bob")).isEmpty();
-        cluster.heal();
-
-        assertEverywhere("ada", "own administer");
-        assertEverywhere("bob", "");
-        assertThat(cluster.committed().get("bob").changed()).isGreaterThan(later);
-    }
-
-    @Test
     void aSingleNodesAccountsAndTokensSurviveJoiningButReplaceNoneOfTheCluster() {
         third.side = 1;
         first.set("ada", Scope.ADMINISTER, "cluster");

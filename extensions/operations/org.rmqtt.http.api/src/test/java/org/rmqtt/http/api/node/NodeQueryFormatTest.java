@@ -1,7 +1,6 @@
 package org.rmqtt.http.api.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,11 +33,5 @@ class NodeQueryFormatTest {
                     "rmqtt-http-api",
                     new PeerNetwork.Question(2, Json.bytes(Json.of("what", what, "with", Json.of("key", 1)))));
         }
-
-        String legacyError = "Cannot invoke \"com.google.gson.JsonElement.getAsString()\" because"
-                + " the return value of \"com.google.gson.JsonObject.get(String)\" is null";
-        queries.use(network.as(PeerNetwork.class, Json.bytes(Json.of("error", legacyError, "status", 500)), 2L));
-        assertThatThrownBy(queries.ask(2, "new").toCompletableFuture()::join)
-                .hasRootCauseMessage(NodeQueries.unsupported("new").getMessage());
     }
 }
