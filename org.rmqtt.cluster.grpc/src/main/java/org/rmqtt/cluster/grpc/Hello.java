@@ -21,7 +21,7 @@ import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
  * @param messageType its tag
  * @param clusterId its cluster, or empty
  * @param proof the keyed hash, or empty without a secret
- * @param process tells its process from any other one; empty from older releases
+ * @param process tells its process from any other one
  */
 record Hello(long from, long to, int messageType, String clusterId, String proof, String process) {
     /** What the refusal of a node of another cluster begins with. */

@@ -34,7 +34,7 @@ final class OutboundPeer {
     /** Whether anything has arrived on these connections since the last probe was sent. */
     private volatile boolean hasData;
 
-    /** The process at the other end of lane 0, which is always in use; empty while that is closed, and for older releases. */
+    /** The process at the other end of lane 0, which is always in use; empty while that is closed. */
     private volatile String process = "";
 
     private final CallOptions traced = CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {
@@ -129,7 +129,7 @@ final class OutboundPeer {
     /** Whether this node is connected to a process that is not the given one. */
     boolean isOtherProcessThan(String other) {
         String known = process;
-        return !known.isEmpty() && !other.isEmpty() && !known.equals(other);
+        return !known.isEmpty() && !known.equals(other);
     }
 
     void onLaneClosed(Status status, String why, boolean refusedHere) {

@@ -365,7 +365,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
                 if (frame.getStorageFull()) {
                     link.setPeerFull(true);
                 }
-                link.acknowledge(frame.getNumber(), !frame.hasGap() || frame.getGap());
+                link.acknowledge(frame.getNumber(), frame.getGap());
             }
         });
     }

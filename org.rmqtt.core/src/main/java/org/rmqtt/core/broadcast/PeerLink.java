@@ -201,7 +201,7 @@ final class PeerLink extends InnerConnection {
     }
 
     /** The node has taken all frames up to one. */
-    void acknowledge(long upTo, boolean mayHaveGap) {
+    void acknowledge(long upTo, boolean hasGap) {
         onLoop(() -> {
             // the window opens afterwards, so that the session sends a frame and not one for each
             isAcknowledging = true;
@@ -212,7 +212,7 @@ final class PeerLink extends InnerConnection {
             }
             isAcknowledging = false;
             goOn();
-            send(loss.isLoss(mayHaveGap));
+            send(loss.isLoss(hasGap));
             endFlushes();
         });
     }

@@ -106,8 +106,7 @@ final class PeerNode {
 
     /** The node holds the clients and filters of this one, so it grows by about as much as the state here. */
     private void noteMemory(ResponseProto answer) {
-        long capacity =
-                answer.hasStateFree() ? Math.max(1, host.stateBudget().replicated() + answer.getStateFree()) : 0;
+        long capacity = Math.max(1, host.stateBudget().replicated() + answer.getStateFree());
         limit = PeerLimit.of(id, capacity, answer.getIndexFull());
     }
 

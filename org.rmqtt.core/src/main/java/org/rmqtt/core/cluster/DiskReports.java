@@ -90,7 +90,7 @@ final class DiskReports {
         }
         for (long node : current.peers()) {
             if (inFlight.add(node)) {
-                // an empty reply says no, as for a node of an earlier release
+                // an empty reply says no
                 CompletableFuture<byte[]> reply = current.ask(node, SUBJECT, report.toByteArray())
                         .exceptionally(failure -> new byte[0])
                         .toCompletableFuture();

@@ -29,8 +29,8 @@ import org.rmqtt.wire.RetainedWatermarksProto;
 
 /**
  * One anti-entropy pass that sends another node the retained messages it lacks. The peer names the buckets whose digests differ, is
- * offered the versions in them batch by batch, and gets only the messages it asks for. One request is in flight at a time. A peer of an
- * earlier release gets everything. A pass that fails just ends, and the next digest mismatch starts another. Confined to one loop.
+ * offered the versions in them batch by batch, and gets only the messages it asks for. One request is in flight at a time. A pass
+ * that fails just ends, and the next digest mismatch starts another. Confined to one loop.
  */
 final class RetainedRepair {
     private static final int BATCH_TOPICS = 1000;
@@ -51,7 +51,6 @@ final class RetainedRepair {
     /** Chunks that wait for the window or are in flight. Their lane retransmits them, so they need no timeout. */
     private int pendingChunks;
 
-    private boolean usesOffers;
     private List<String> topics = List.of();
     private int next;
     private long windowBytes = BATCH_BYTES;
@@ -79,25 +78,17 @@ final class RetainedRepair {
         this.window = hub.lanes(loop).bulkWindow(node);
     }
 
-    void start(boolean peerUnderstandsOffers, RetainedWatermarksProto current) {
+    void start(RetainedWatermarksProto current) {
         watermarks = current;
-        usesOffers = peerUnderstandsOffers;
         progressNanos = hub.env().nanoTime();
         watch();
-        if (usesOffers) {
-            ask(
-                    RetainedRepairProto.newBuilder()
-                            .addAllDigests(retained.replica().bucketDigests()),
-                    differing -> {
-                        BitSet buckets = new BitSet();
-                        differing.stream()
-                                .filter(bucket -> bucket >= 0 && bucket < RetainedMessages.BUCKETS)
-                                .forEach(buckets::set);
-                        begin(retained.replica().topics(buckets));
-                    });
-        } else {
-            begin(retained.replica().topics());
-        }
+        ask(RetainedRepairProto.newBuilder().addAllDigests(retained.replica().bucketDigests()), differing -> {
+            BitSet buckets = new BitSet();
+            differing.stream()
+                    .filter(bucket -> bucket >= 0 && bucket < RetainedMessages.BUCKETS)
+                    .forEach(buckets::set);
+            begin(retained.replica().topics(buckets));
+        });
     }
 
     private void watch() {
@@ -210,17 +201,12 @@ final class RetainedRepair {
                 bytes += topic.length();
             }
         }
-        if (usesOffers) {
-            ask(
-                    step.setLast(next == topics.size()),
-                    wanted -> transfer(wanted.stream()
-                            .filter(index -> index >= 0 && index < offered.size())
-                            .map(offered::get)
-                            .toList()));
-        } else {
-            sendChunk(step.getRemovalsList().stream().map(RetainedRepair::item).toList());
-            loop.schedule(() -> transfer(offered), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        }
+        ask(
+                step.setLast(next == topics.size()),
+                wanted -> transfer(wanted.stream()
+                        .filter(index -> index >= 0 && index < offered.size())
+                        .map(offered::get)
+                        .toList()));
     }
 
     private void transfer(List<String> wanted) {
@@ -246,10 +232,8 @@ final class RetainedRepair {
             }));
         } else if (next < topics.size()) {
             offerNext();
-        } else if (usesOffers) {
-            ask(RetainedRepairProto.newBuilder().setLast(true).setWatermarks(watermarks), none -> complete());
         } else {
-            complete();
+            ask(RetainedRepairProto.newBuilder().setLast(true).setWatermarks(watermarks), none -> complete());
         }
     }
 

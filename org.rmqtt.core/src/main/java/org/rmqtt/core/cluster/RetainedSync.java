@@ -75,7 +75,6 @@ final class RetainedSync {
         boolean isSuspect;
         boolean equal;
         int differences;
-        boolean understandsOffers;
         boolean sending;
         long lastSentNanos;
         boolean isIncomplete;
@@ -204,7 +203,6 @@ final class RetainedSync {
         comparison.isSettled = heartbeat.getRetainedSettled();
         comparison.isSuspect = heartbeat.getRetainedSuspect();
         comparison.isIncomplete = heartbeat.getRetainedIncomplete();
-        comparison.understandsOffers = heartbeat.getRetainedRepair();
         RetainedReplica.Summary own = retained.replica().summary(store);
         comparison.equal = heartbeat.getRetainedDigest() == own.digest();
         if (comparison.equal) {
@@ -252,11 +250,7 @@ final class RetainedSync {
         if (outdated != null) {
             outdated.end();
         }
-        boolean understandsOffers;
-        synchronized (this) {
-            understandsOffers = comparison.understandsOffers;
-        }
-        repair.start(understandsOffers, own.watermarks());
+        repair.start(own.watermarks());
     }
 
     boolean isBacklogged() {

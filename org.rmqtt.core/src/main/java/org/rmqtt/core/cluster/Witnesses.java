@@ -149,7 +149,7 @@ final class Witnesses {
         }
     }
 
-    /** The response is empty if the request has failed, as it does with a node of release b10a2f72. */
+    /** The response is empty if the request has failed. */
     private static WitnessProto parse(long node, byte[] response) {
         try {
             return WitnessProto.parseFrom(response);

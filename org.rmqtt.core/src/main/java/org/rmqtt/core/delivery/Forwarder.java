@@ -31,11 +31,6 @@ public interface Forwarder {
         }
 
         @Override
-        public void forwardAgain(Message message, long nodeId, long index, Ticket ticket) {
-            // as above
-        }
-
-        @Override
         public void settled(Share share) {
             // as above
         }
@@ -82,9 +77,6 @@ public interface Forwarder {
 
     /** Gives every other node its copy of a message with RETAIN, or the news of its removal. */
     void retain(Message message, long index, Ticket ticket);
-
-    /** As {@link #forward}, for a QoS 2 message that the node may have received before. */
-    void forwardAgain(Message message, long nodeId, long index, Ticket ticket);
 
     /**
      * Does what has to come before messages that are routed by the table of now: what a dead node has not acknowledged goes

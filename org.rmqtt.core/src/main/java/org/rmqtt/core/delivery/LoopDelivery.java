@@ -226,12 +226,8 @@ public final class LoopDelivery {
                 && persistence.journal().node().isReplicated();
         for (int i = 0; i < forwards; i++) {
             // who has left that node since the look is not found there any more, and is followed all the same
-            boolean isKept = mayBeKept && matched.isPersistentAt(found.node(i));
-            if (isRepeat) {
-                forwarder.forwardAgain(message, found.node(i), routedAt, waited(message));
-            } else {
-                forwarder.forward(message, found.node(i), routedAt, waited(message), isKept);
-            }
+            boolean isKept = isRepeat || (mayBeKept && matched.isPersistentAt(found.node(i)));
+            forwarder.forward(message, found.node(i), routedAt, waited(message), isKept);
         }
         if (forwards > 0) {
             chargeRemoteFanOut(message, found);

@@ -31,7 +31,7 @@ public final class Membership {
     /** The subject with which a node tells the leader that it is shutting down. */
     public static final String RESIGN = "raft.resign";
 
-    /** The request of a node whose process ends. It is empty if only the plug-in stops, and from older releases. */
+    /** The request of a node whose process ends. It is empty if only the plug-in stops. */
     private static final byte[] PROCESS_ENDS = {1};
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);

@@ -111,7 +111,7 @@ public final class EarlyElection {
                 .isPresent();
     }
 
-    /** A node that cannot tell counts as equal: in earlier releases, the lowest id always stands. */
+    /** A node that cannot tell counts as equal. */
     private CompletableFuture<TermIndex> lastEntryOf(Peer peer, PeerNetwork network) {
         TermIndex own = node.lastEntry();
         if (peer.nodeId() == node.settings().nodeId()) {

@@ -229,8 +229,7 @@ final class ContentLink {
         int maxBytes = hub.env().batchLimit(partBytes);
         int bytes = 0;
         for (StoredRecord stored : records) {
-            // release b10a2f72 reads the flag
-            CopyRecordProto record = stored.toWire().setUnsure(true).build();
+            CopyRecordProto record = stored.toWire().build();
             if (bytes > 0 && bytes + record.getSerializedSize() > maxBytes) {
                 parts.add(item(part.build()));
                 part.clearRecords();

@@ -26,10 +26,7 @@ public final class LeaveBarrier {
     /** A lane of another node has nothing more from before the barrier's index. */
     public synchronized void onBarrier(long node, int lane, BarrierProto barrier) {
         BitSet lanes = awaited.get(node);
-        if (lanes != null
-                && barrier.getEpoch() >= leftAt
-                && barrier.getClientId().isEmpty()
-                && !barrier.getMatchedAgain()) {
+        if (lanes != null && barrier.getEpoch() >= leftAt) {
             lanes.set(lane);
             if (lanes.cardinality() >= barrier.getLanes()) {
                 awaited.remove(node);

@@ -41,11 +41,9 @@ public final class LossDetector {
 
     /**
      * Whether an acknowledgement calls for a retransmission. Call {@link #onProgress} first if it covers anything new.
-     *
-     * @param mayHaveGap it reports a gap, or comes from an earlier release, which cannot report one
      */
-    public boolean isLoss(boolean mayHaveGap) {
-        return isProbing && mayHaveGap;
+    public boolean isLoss(boolean hasGap) {
+        return isProbing && hasGap;
     }
 
     /** The replies to earlier probes are outdated. */

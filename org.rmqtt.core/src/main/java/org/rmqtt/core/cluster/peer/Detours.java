@@ -29,7 +29,6 @@ final class Detours implements PeerListener {
     /** A way has failed after so many probes without an answer. Counting them ignores the time in which this node is paused. */
     static final int MAX_MISSED = 3;
 
-    /** Release b10a2f72 ignores this frame. It never answers, and so is sent nothing else on this lane. */
     private static final byte[] PROBE = {};
 
     private static final byte[] ANSWER = {0};

@@ -29,12 +29,11 @@ final class Frame {
     long first;
     long acknowledged;
     long stream;
-    boolean settles;
     long retainedDeferred;
     /** In a loss probe, the number of the last item that was sent before it. */
     long probe;
-    /** False if an acknowledgement says that nothing is missing. */
-    boolean mayHaveGap = true;
+    /** Whether an acknowledgement says that items before a probe are missing. */
+    boolean hasGap;
 
     /** The items in this range are accepted too, unless they are {@linkplain #isParked parked}; 0 if there is no range. */
     long rangeFirst;
@@ -113,13 +112,12 @@ final class Frame {
                 case FrameProto.ACKNOWLEDGED_FIELD_NUMBER -> acknowledged = in.readInt64();
                 case FrameProto.HEARTBEAT_FIELD_NUMBER -> heartbeat = HeartbeatProto.parseFrom(in.readByteArray());
                 case FrameProto.STREAM_FIELD_NUMBER -> stream = in.readFixed64();
-                case FrameProto.SETTLES_FIELD_NUMBER -> settles = in.readBool();
                 case FrameProto.RANGE_FIRST_FIELD_NUMBER -> rangeFirst = in.readInt64();
                 case FrameProto.RANGE_LAST_FIELD_NUMBER -> rangeLast = in.readInt64();
                 case FrameProto.PARKED_FIELD_NUMBER -> readParked(in);
                 case FrameProto.RETAINED_DEFERRED_FIELD_NUMBER -> retainedDeferred = in.readInt64();
                 case FrameProto.PROBE_FIELD_NUMBER -> probe = in.readInt64();
-                case FrameProto.GAP_FIELD_NUMBER -> mayHaveGap = in.readBool();
+                case FrameProto.GAP_FIELD_NUMBER -> hasGap = in.readBool();
                 case FrameProto.ITEMS_FIELD_NUMBER -> found(in);
                 default -> in.skipField(tag);
             }

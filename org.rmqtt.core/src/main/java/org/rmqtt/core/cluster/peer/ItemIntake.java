@@ -6,7 +6,6 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.LocalClient;
@@ -14,7 +13,6 @@ import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.state.InboxPlace;
-import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
 import org.rmqtt.wire.SettledProto;
@@ -77,20 +75,13 @@ final class ItemIntake {
             throws InvalidProtocolBufferException {
         switch (item.getKindCase()) {
             case ADOPTED -> {
-                AdoptedProto adopted = item.getAdopted();
-                Message message = WireMessages.decode(adopted.getMessage());
-                // release b10a2f72 also sends what a dead node had not acknowledged, for sessions without replicas
-                if (adopted.getAdoptedAt() == 0
-                        && adopted.getRoutedAt() == item.getIndex()
-                        && MessageHeader.isOnce(message)) {
-                    return lanes.delivery().deliver(message, item.getIndex(), more, done);
-                }
+                Message message = WireMessages.decode(item.getAdopted().getMessage());
+                return lanes.delivery().deliver(message, item.getIndex(), more, done);
             }
             case PICK -> {
                 return takePick(node, lane, item.getPick(), item.getIndex(), more, done);
             }
             case BARRIER -> hub.items().onBarrier(node, lane, item.getBarrier(), lanes.delivery());
-            case SESSION -> LOG.debug("Ignored the content of a session that node {} has lost in a conflict", node);
             case RETAINED -> {
                 hub.items().onRetained(item.getRetained(), item.getIndex(), lanes.delivery());
                 if (hub.items().isRetainedBacklogged()) {

@@ -1,12 +1,9 @@
 package org.rmqtt.core.cluster.peer;
 
-import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedProto;
-import org.rmqtt.wire.codec.WireMessages;
 
 /** The items that are not many; see {@link FrameWriter} for those that are. */
 final class Items {
@@ -22,19 +19,6 @@ final class Items {
         return ItemProto.newBuilder()
                 .setIndex(index)
                 .setRetained(change)
-                .build()
-                .toByteArray();
-    }
-
-    /** A QoS 2 message that may have been sent before. Release b10a2f72 filters duplicates for clean sessions only in this form. */
-    static byte[] repeated(Message message, long index) {
-        AdoptedProto repeated = AdoptedProto.newBuilder()
-                .setMessage(WireMessages.encode(message))
-                .setRoutedAt(index)
-                .build();
-        return ItemProto.newBuilder()
-                .setIndex(index)
-                .setAdopted(repeated)
                 .build()
                 .toByteArray();
     }

@@ -67,17 +67,11 @@ final class KeptPicks {
         return lastId;
     }
 
-    /**
-     * A node has accepted a message.
-     *
-     * @param reports whether it is going to say when its member is done with it; older releases do not
-     */
-    void accepted(long id, boolean reports) {
+    /** A node has accepted a message, and is going to say when its member is done with it. */
+    void accepted(long id) {
         Kept kept = all.get(id);
-        if (kept != null && reports) {
+        if (kept != null) {
             kept.accepted = true;
-        } else {
-            settled(id);
         }
     }
 

@@ -218,14 +218,6 @@ public final class LaneSet implements Forwarder {
         add(lane, new Outgoing(item, index, null, null, ticket, false, null, taken));
     }
 
-    @Override
-    public void forwardAgain(Message message, long nodeId, long index, Ticket ticket) {
-        OutLane lane = laneFor(message, nodeId);
-        if (lane != null) {
-            add(lane, new Outgoing(Items.repeated(message, index), index, message, null, ticket, true, null, null));
-        }
-    }
-
     /** Sends something that is no message; it is not dropped when the lane is full. */
     public void send(long nodeId, ItemProto item) {
         send(nodeId, item, null);

@@ -289,7 +289,7 @@ final class OutLane {
         while (!frames.isEmpty() && frames.peek().lastItem() <= upTo) {
             frames.poll();
         }
-        if (loss.isLoss(ack.mayHaveGap)) {
+        if (loss.isLoss(ack.hasGap)) {
             resend();
         } else {
             flush();
@@ -345,7 +345,7 @@ final class OutLane {
     private void accepted(Outgoing item, Frame ack) {
         weigh(-item.size());
         if (item.pick() != null) {
-            kept.accepted(item.pick().getKept(), ack.settles);
+            kept.accepted(item.pick().getKept());
             if (!rerouted.isEmpty()) {
                 rerouted.remove(item.pick());
             }

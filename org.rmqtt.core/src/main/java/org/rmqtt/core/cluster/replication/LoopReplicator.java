@@ -240,10 +240,8 @@ public final class LoopReplicator {
             blocked.add(inbox);
             return 0;
         }
-        CopyChangeProto.Builder change = CopyChangeProto.newBuilder()
-                .setInbox(inbox.place().id())
-                .setTerm(inbox.term())
-                .setSettled(inbox.log().committed() >= 0);
+        CopyChangeProto.Builder change =
+                CopyChangeProto.newBuilder().setInbox(inbox.place().id()).setTerm(inbox.term());
         long position = follower.write(change, Math.min(maxBytes, env().batchLimit(MAX_CHANGE_BYTES)), inbox);
         if (position == Follower.LATER && change.getBegin() == 0 && change.getRecordsCount() == 0) {
             return 0;

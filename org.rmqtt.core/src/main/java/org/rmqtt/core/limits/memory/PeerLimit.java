@@ -13,9 +13,9 @@ public record PeerLimit(int count, long node, long capacity, boolean isIndexFull
     /** No other node. */
     public static final PeerLimit NONE = new PeerLimit(0, 0, Long.MAX_VALUE, false);
 
-    /** The report of one node. An older release reports a capacity of 0, and sets no limit. */
+    /** The report of one node. */
     public static PeerLimit of(long node, long capacity, boolean isIndexFull) {
-        return new PeerLimit(1, node, capacity == 0 ? Long.MAX_VALUE : capacity, isIndexFull);
+        return new PeerLimit(1, node, capacity, isIndexFull);
     }
 
     /** The limit of these nodes and some others. */

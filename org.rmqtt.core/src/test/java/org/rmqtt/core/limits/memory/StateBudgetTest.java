@@ -78,7 +78,7 @@ class StateBudgetTest {
     @Test
     void eachNodeReservesItsShareOfWhatTheSmallestMemberHasFree() {
         replicated = 11 * PERCENT;
-        peers = PeerLimit.of(2, 20 * PERCENT, false).and(PeerLimit.of(3, 0, false));
+        peers = PeerLimit.of(2, 20 * PERCENT, false).and(PeerLimit.of(3, 50 * PERCENT, false));
 
         assertThat(budget.limit()).isEqualTo(20 * PERCENT);
         assertThat(budget.reserve(3 * PERCENT)).isTrue();

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.UnaryOperator;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.cluster.peer.PeerHub;
@@ -44,7 +43,6 @@ public final class SimNetwork {
     private final int latencyMicros;
     private long distanceNanos;
     private boolean hasSpikes = true;
-    private UnaryOperator<byte[]> frameFilter = UnaryOperator.identity();
 
     /** How many faults cut the path from one node to another. */
     private final int[][] cuts = new int[MAX_NODES][MAX_NODES];
@@ -127,11 +125,6 @@ public final class SimNetwork {
     /** Sets whether one packet in 40 takes up to 20 times as long, which is the default. */
     public void setSpikes(boolean enabled) {
         hasSpikes = enabled;
-    }
-
-    /** Passes each frame that a node sends through a function, which may replace it. */
-    public void filterFrames(UnaryOperator<byte[]> filter) {
-        frameFilter = filter;
     }
 
     /** Silently drops packets from one node to another, until as many calls of {@link #heal}. */
@@ -266,7 +259,7 @@ public final class SimNetwork {
         @Override
         public boolean send(long nodeId, int lane, byte[] frame) {
             frames[lane]++;
-            return !isClosed && link(nodeId).send(lane, frameFilter.apply(frame));
+            return !isClosed && link(nodeId).send(lane, frame);
         }
 
         @Override

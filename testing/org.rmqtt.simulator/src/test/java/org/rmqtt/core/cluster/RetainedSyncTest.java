@@ -82,6 +82,13 @@ class RetainedSyncTest {
     }
 
     @Test
+    void aHeartbeatHasTheFlagThatThePreviousReleaseReads() {
+        HeartbeatProto.Builder heartbeat = HeartbeatProto.newBuilder();
+        sync.describe(heartbeat);
+        assertThat(heartbeat.getRetainedRepair()).isTrue();
+    }
+
+    @Test
     void aMessageThatTheOtherNodeNeverHadIsReplicated() {
         compare(2, NOTHING_RETAINED, true);
         assertThat(sync.isReplicated()).isFalse();

@@ -114,17 +114,6 @@ class KeptPicksTest {
     }
 
     @Test
-    void nothingIsKeptForANodeThatDoesNotSayWhatIsDone() {
-        two.isOld = true;
-        member(2, "two");
-        route("1", "2");
-        assertThat(kept()).isZero();
-        member(3, "three");
-        kill(2);
-        assertThat(three.of("three")).isEmpty();
-    }
-
-    @Test
     void whatANodePassesOnIsKeptThere() {
         long epoch = member(2, "two");
         // node 1 does not know yet that the member is gone
@@ -149,7 +138,7 @@ class KeptPicksTest {
         KeptPicks picks = new KeptPicks(process, counters.page(0));
         SharedPick member = new SharedPick(FILTER, "two");
         for (int i = 0; i < KeptPicks.MAX_MESSAGES + 10; i++) {
-            picks.accepted(picks.keep(message("" + i, QoS.AT_LEAST_ONCE), member, refs.get(1)), true);
+            picks.accepted(picks.keep(message("" + i, QoS.AT_LEAST_ONCE), member, refs.get(1)));
         }
         assertThat(counters.sum(Counter.SHARED_GIVEN_UP)).isEqualTo(10);
         List<KeptPicks.Kept> left = picks.takeOf(refs.get(1));

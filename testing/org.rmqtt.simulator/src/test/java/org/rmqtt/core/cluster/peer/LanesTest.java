@@ -27,6 +27,7 @@ import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.StateObserver.Gone;
 import org.rmqtt.state.Subscription;
+import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.FrameProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
@@ -80,6 +81,36 @@ class LanesTest {
     }
 
     @Test
+    void aRepeatedMessageInTheFormOfThePreviousReleaseIsDelivered() {
+        subscribe(2, "two", "t");
+        MiniNode sender = nodes.get(1L);
+        Message message = message(QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 1, "again", 7);
+        ItemProto item = ItemProto.newBuilder()
+                .setIndex(sender.hub.applied())
+                .setAdopted(AdoptedProto.newBuilder().setMessage(WireMessages.encode(message)))
+                .build();
+
+        sender.run(() -> sender.lanes().send(2, item));
+
+        assertThat(nodes.get(2L).of("two")).containsExactly("again");
+    }
+
+    @Test
+    void anAcknowledgementHasTheFlagsThatThePreviousReleaseReads() {
+        subscribe(2, "two", "t");
+        List<byte[]> replies = new ArrayList<>();
+        nodes.get(2L).watchReplies = replies::add;
+
+        route("1");
+
+        assertThat(replies).isNotEmpty().allSatisfy(reply -> {
+            FrameProto ack = FrameProto.parseFrom(reply);
+            assertThat(ack.getSettles()).isTrue();
+            assertThat(ack.hasGap()).isTrue();
+        });
+    }
+
+    @Test
     void aMessageCrossesOnceToEachNodeThatNeedsIt() {
         subscribe(2, "a", "t");
         subscribe(2, "b", "t");
@@ -121,12 +152,10 @@ class LanesTest {
         assertThat(nothingWaits()).isTrue();
     }
 
-    @ParameterizedTest(name = "earlier release: {0}")
-    @ValueSource(booleans = {false, true})
-    void probesBackOffAndASilentLossIsRetransmittedOnce(boolean isOld) {
+    @Test
+    void probesBackOffAndASilentLossIsRetransmittedOnce() {
         subscribe(2, "two", "t");
         MiniNode sender = nodes.get(1L);
-        nodes.get(2L).isOld = isOld;
         List<Boolean> isMessage = new ArrayList<>();
         sender.watch = item -> isMessage.add(item.hasBrief());
         sender.cut = true;

@@ -58,8 +58,8 @@ final class MiniNode {
     boolean cut;
     Consumer<ItemProto> watch = item -> {};
 
-    /** Whether it does what a release did that reported neither gaps nor what members of shared groups are done with. */
-    boolean isOld;
+    /** Gets each reply that it sends on a lane. */
+    Consumer<byte[]> watchReplies = frame -> {};
 
     /** Runs when another node comes up, before the command that says so is done. */
     Runnable duringUp = () -> {};
@@ -213,20 +213,11 @@ final class MiniNode {
             if (cut) {
                 return false;
             }
-            all.get(nodeId).hub.onReply(id, lane, isOld ? oldForm(frame) : frame);
-            return true;
-        }
-
-        private byte[] oldForm(byte[] frame) {
-            try {
-                return FrameProto.parseFrom(frame).toBuilder()
-                        .clearSettles()
-                        .clearGap()
-                        .build()
-                        .toByteArray();
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException(e);
+            if (lane != Detours.LANE) {
+                watchReplies.accept(frame);
             }
+            all.get(nodeId).hub.onReply(id, lane, frame);
+            return true;
         }
 
         private void watch(byte[] frame) {
