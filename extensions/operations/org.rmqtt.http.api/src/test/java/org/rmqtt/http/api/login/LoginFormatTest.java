@@ -84,7 +84,7 @@ class LoginFormatTest {
         replication.pushAccount("alice").toCompletableFuture().join();
         replication.pushLogins(List.of(login)).toCompletableFuture().join();
         replication.pull();
-        JsonObject pull = Json.of("what", "logins.pull", "with", Json.of("accounts", "", "logins", ""));
+        JsonObject pull = Json.of("what", "logins.pull", "with", Json.of("accounts", "", "logins", "", "version", -1));
         network.receive("rmqtt-http-api", new PeerNetwork.Question(2, Json.bytes(pull)));
         sample.addFiles(data);
         AccountScope scope = new AccountScope(accounts, () -> {});
