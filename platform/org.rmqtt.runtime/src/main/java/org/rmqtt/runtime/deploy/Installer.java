@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
@@ -150,8 +152,7 @@ final class Installer {
                         .filter(bundle -> bundle.getState() == Bundle.INSTALLED)
                         .forEach(this::resume);
             }
-            refresh();
-            start();
+            start(refresh());
         } finally {
             done.forEach((swap, failure) -> swap.onDone().accept(failure));
         }
@@ -253,39 +254,50 @@ final class Installer {
         return location;
     }
 
-    private void refresh() throws InterruptedException {
-        for (Bundle stale : List.copyOf(toRefreshAgain)) {
-            if (framework.closure(stale).stream().noneMatch(this::isStuck)) {
-                toRefreshAgain.remove(stale);
-                toRefresh.add(stale);
+    /** Returns the stuck bundles that have held back a refresh. One that stops just now must not start before the next refresh. */
+    private Set<Bundle> refresh() throws InterruptedException {
+        Set<Bundle> stale = new HashSet<>();
+        for (Bundle library : List.copyOf(toRefreshAgain)) {
+            List<Bundle> stuckUsers = stuckAmong(framework.closure(library));
+            stale.addAll(stuckUsers);
+            if (stuckUsers.isEmpty()) {
+                toRefreshAgain.remove(library);
+                toRefresh.add(library);
             }
         }
         Set<Bundle> due = new HashSet<>();
-        for (Bundle stale : List.copyOf(toRefresh)) {
+        for (Bundle library : List.copyOf(toRefresh)) {
             // in the order of a shutdown
-            List<Bundle> closure = framework.closure(stale).stream()
+            List<Bundle> closure = framework.closure(library).stream()
                     .sorted(Comparator.reverseOrder())
                     .toList();
             if (closure.stream().allMatch(bundle -> stop(bundle, false))) {
-                toRefresh.remove(stale);
+                toRefresh.remove(library);
                 // the framework would wait for a stuck bundle
-                boolean hasStuck = closure.stream().anyMatch(this::isStuck);
-                if (hasStuck) {
-                    toRefreshAgain.add(stale);
+                List<Bundle> stuckUsers = stuckAmong(closure);
+                stale.addAll(stuckUsers);
+                if (!stuckUsers.isEmpty()) {
+                    toRefreshAgain.add(library);
                 }
                 closure.stream()
                         .filter(bundle ->
-                                !hasStuck || framework.closure(bundle).stream().noneMatch(this::isStuck))
+                                stuckUsers.isEmpty() || Collections.disjoint(framework.closure(bundle), stuckUsers))
                         .forEach(due::add);
             }
         }
         framework.refresh(due);
+        return stale;
     }
 
-    private void start() {
+    private List<Bundle> stuckAmong(Collection<Bundle> bundles) {
+        return bundles.stream().filter(this::isStuck).toList();
+    }
+
+    private void start(Set<Bundle> except) {
         toStart.keySet().removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
-        List<Bundle> due =
-                toStart.keySet().stream().filter(bundle -> !isChanging(bundle)).toList();
+        List<Bundle> due = toStart.keySet().stream()
+                .filter(bundle -> !except.contains(bundle) && !isChanging(bundle))
+                .toList();
         // before any starts: a bundle that one thread resolves and another one starts may lose its components
         framework.resolve(due.stream()
                 .filter(bundle -> bundle.getState() == Bundle.INSTALLED)

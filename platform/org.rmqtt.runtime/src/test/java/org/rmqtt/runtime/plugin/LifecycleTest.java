@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
 import org.rmqtt.api.broker.PluginMonitor;
@@ -28,6 +31,7 @@ import org.rmqtt.runtime.plugin.PluginStatus.State;
 import org.rmqtt.runtime.plugin.ScriptedPlugin.Behavior;
 import org.rmqtt.runtime.plugin.ScriptedPlugin.Point;
 import org.rmqtt.runtime.plugin.ScriptedPlugin.Script;
+import org.rmqtt.test.support.Await;
 
 /** Each step of the lifecycle, for each source and each behavior. A slow plug-in is the innocent twin of one that hangs. */
 class LifecycleTest {
@@ -285,6 +289,35 @@ class LifecycleTest {
                     name + " uses the new library", () -> importedVersions(name).equals(List.of(2)));
             node.awaitState(name, 1, State.READY);
         }
+    }
+
+    @Test
+    void aUserThatStopsDuringTheRefreshOfTheOthersStartsOnlyWithTheNewLibrary() throws Exception {
+        node.deploy("library", jar("library", 1, null, "Export-Package: lib;version=1"));
+        for (String name : List.of("user", NAME)) {
+            node.deploy(name, jar(name, 1, PluginKind.OTHER, "Import-Package: lib"));
+            node.awaitStored(name, 1);
+        }
+        Bundle other = node.bundle("user").orElseThrow();
+        Bundle late = node.bundle(NAME).orElseThrow();
+        Script script = node.script(NAME, 1, Point.STOP, Behavior.STUCK);
+        List<Integer> startedWith = new CopyOnWriteArrayList<>();
+        SynchronousBundleListener listener = event -> {
+            if (event.getType() == BundleEvent.UNRESOLVED && event.getBundle().equals(other)) {
+                script.released().complete(null);
+                Await.until("it has stopped", () -> node.lifecycle.calls().running(late) == null);
+            } else if (event.getType() == BundleEvent.STARTING
+                    && event.getBundle().equals(late)) {
+                startedWith.addAll(importedVersions(NAME));
+            }
+        };
+        node.context.addBundleListener(listener);
+
+        node.deploy("library", jar("library", 2, null, "Export-Package: lib;version=2"));
+        play(script);
+
+        node.until(NAME + " starts with the new library", () -> startedWith.contains(2));
+        assertThat(startedWith).containsExactly(2);
     }
 
     private List<Integer> importedVersions(String name) {
