@@ -294,8 +294,7 @@ final class Plugins implements PluginRegistry {
     }
 
     static List<String> names(Bundle bundle) {
-        String header = bundle.getHeaders("").get(HEADER);
-        return header == null ? List.of() : List.of(header.split("\\s*,\\s*"));
+        return PluginHeaders.names(bundle);
     }
 
     private PluginView view(String name, Bundle bundle) {
