@@ -30,6 +30,7 @@ import org.rmqtt.itest.fixture.Api.Answer;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.ClusterPool;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.login.SmallProvider;
@@ -38,22 +39,18 @@ import org.rmqtt.test.support.Await;
 
 /** The HTTP API of three nodes: what it says of all of them, and what is left when one stands still. */
 @Tag("long")
+@ClusterPool.Borrower
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HttpApiClusterIT {
     private static final String STARTUPS = "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]";
-
-    @TempDir
-    static Path directory;
 
     private static ClusterNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        // a node that stands still does not go down
-        nodes = new ClusterNodes(directory, 3)
-                .withoutFailureDetection()
-                .brokerKey("plugins.default_startups", STARTUPS)
-                .startAll();
+        nodes = ClusterPool.borrow();
+        // the last tests commit tokens and accounts
+        ClusterPool.retire(nodes);
     }
 
     @AfterAll

@@ -2,25 +2,23 @@ package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.ClusterPool;
 import org.rmqtt.itest.fixture.Peer;
 
 /** The state of many subscriptions goes to disk, back, and to a node that lacks it; {@code .ci/soak} takes a million. */
 @Tag("long")
+@ClusterPool.Borrower
 class SnapshotIT {
     private static final int COUNT = Integer.getInteger("rmqtt.subscriptions", 20_000);
     private static final int BATCH = 1000;
-
-    @TempDir
-    Path directory;
 
     private ClusterNodes nodes;
 
@@ -33,10 +31,7 @@ class SnapshotIT {
 
     @Test
     void manySubscriptionsComeBackFromDiskAndGoToANodeWithAnEmptyOne() throws Exception {
-        nodes = new ClusterNodes(directory, 3)
-                .key("raft.snapshot_interval", "\"1s\"")
-                .withoutFailureDetection()
-                .startAll();
+        nodes = ClusterPool.borrow(Map.of("raft.snapshot_interval", "'1s'"));
         try (Client subscriber = Client.durable("many", nodes.port(1));
                 Client marker = Client.durable("marker", nodes.port(1))) {
             for (int from = 0; from < COUNT; from += BATCH) {

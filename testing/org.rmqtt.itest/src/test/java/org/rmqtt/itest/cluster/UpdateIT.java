@@ -2,7 +2,6 @@ package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,15 +15,16 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.ClusterPool;
 import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.itest.fixture.Traffic;
 import org.rmqtt.test.support.load.FailureDetection;
 
 /** The bundles of the cluster are updated in running nodes. */
 @Tag("long")
+@ClusterPool.Borrower
 @FailureDetection
 class UpdateIT {
     private static final String RAFT = "org.rmqtt.cluster.raft";
@@ -32,14 +32,11 @@ class UpdateIT {
     private static final String KEEPS = "remains a cluster member";
     private static final String ALONE = "continues in standalone mode";
 
-    @TempDir
-    static Path directory;
-
     private static ClusterNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterNodes(directory, 3).key("subscribe_ack", "\"all\"").startAll();
+        nodes = ClusterPool.borrow(Map.of("node_down_timeout", "'3s'"));
     }
 
     @AfterAll
