@@ -1,4 +1,6 @@
 """The Maven modules of the checkout, by their directories, and what depends on what."""
+import re
+import shutil
 import subprocess
 import xml.etree.ElementTree as ElementTree
 from pathlib import Path
@@ -41,6 +43,25 @@ def affected_by(files: list[str]) -> set[str]:
     while more := {module for module in ALL if module not in affected and uses[module] & affected}:
         affected |= more
     return affected
+
+
+def with_tagged_tests() -> set[str]:
+    """The modules that have tests which ./mvnw verify leaves out."""
+    tag = re.compile(rb'Tag\("(long|soak)"\)')
+    return {module for module in ALL if any(tag.search(file.read_bytes()) for file in (ROOT / module / "src/test").rglob("*.java"))}
+
+
+def link_into(repository: Path) -> None:
+    """Lays out the built modules as a Maven repository. A POM that the build has written replaces the module's own."""
+    shutil.rmtree(repository, ignore_errors=True)
+    [version] = texts(".", "parent/version")
+    for module in [".", *ALL]:
+        [artifact] = texts(module, "artifactId")
+        directory = repository / "org/rmqtt" / artifact / version
+        directory.mkdir(parents=True)
+        built = {file.name: file for file in (ROOT / module / "target").glob(f"{artifact}-{version}*")}
+        for name, file in ({f"{artifact}-{version}.pom": ROOT / module / "pom.xml"} | built).items():
+            (directory / name).symlink_to(file)
 
 
 def with_test_class(name: str) -> dict[str, str]:

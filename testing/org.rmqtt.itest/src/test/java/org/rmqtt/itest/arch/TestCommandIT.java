@@ -21,6 +21,7 @@ class TestCommandIT {
     private static final String MAVEN = """
             #!/bin/sh
             echo "$*" >> ../calls
+            case $*:$(cat ../outcome) in verify:broken) echo '[INFO] BUILD FAILURE'; exit 1 ;; esac
             case $* in *'-pl testing/org.rmqtt.simulator '*) echo '[INFO] BUILD FAILURE'; exit ;; esac
             case $* in *base*surefire:test*) ;; *) echo '[INFO] BUILD SUCCESS'; exit ;; esac
             mkdir -p base/target/surefire-reports
@@ -69,14 +70,16 @@ class TestCommandIT {
     void createRepository() throws Exception {
         write(
                 "pom.xml",
-                "<project><modules><module>base</module><module>other</module><module>user</module>"
+                "<project><parent><version>1</version></parent><artifactId>root</artifactId>"
+                        + "<modules><module>base</module><module>other</module><module>user</module>"
                         + "<module>testing/org.rmqtt.itest</module></modules></project>");
         module("base", "base", "junit");
         module("other", "other", "junit");
         module("user", "user", "base");
         module("testing/org.rmqtt.itest", "itest", "user");
         write("base/src/test/java/a/GoodTest.java", "");
-        write("base/src/test/java/a/BadTest.java", "");
+        write("base/src/test/java/a/BadTest.java", "@Tag(\"long\")");
+        write("testing/org.rmqtt.itest/src/test/java/a/SlowIT.java", "@Tag(\"long\")");
         write("mvnw", MAVEN);
         write(".ci/lint", "#!/bin/sh\necho lint \"$@\" >> ../calls\n");
         write(".ci/costs", "#!/bin/sh\n");
@@ -111,6 +114,21 @@ class TestCommandIT {
         assertThat(test("pass", "--all")).contains("FAILED simulator tests").endsWith("\nexit 1\n");
 
         assertThat(calls()).contains("\nlint\n", "spotless:check", "-Dit.test=**/*IT");
+    }
+
+    @Test
+    void theGateRunsTheCommandOfTheReadmeAndThenOnlyTaggedTests() throws Exception {
+        test("pass", "--all");
+
+        assertThat(calls()).startsWith("verify\n");
+        assertThat(calls().lines().filter(call -> call.contains("failsafe:integration-test")))
+                .isNotEmpty()
+                .allSatisfy(call -> assertThat(call).contains("(long | soak)").doesNotContain("other", "user"));
+    }
+
+    @Test
+    void theGateFailsWithTheCommandOfTheReadme() throws Exception {
+        assertThat(test("broken", "--all")).contains("FAILED verify").endsWith("\nexit 1\n");
     }
 
     @Test
