@@ -27,7 +27,7 @@ public final class ProcessLoad {
     /** The CPU time of a thread; 0 if the JVM does not measure it. */
     public static long cpuNanos(Thread thread) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        return threads.isThreadCpuTimeSupported() ? Math.max(0, threads.getThreadCpuTime(thread.getId())) : 0;
+        return threads.isThreadCpuTimeSupported() ? Math.max(0, threads.getThreadCpuTime(thread.threadId())) : 0;
     }
 
     /** The load average of the last minute; 0 on systems other than Linux. */

@@ -146,7 +146,7 @@ class AllocationIT {
     private long bytesPerOperation(Round round) throws IOException {
         long[] threads = Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !otherThreads.contains(thread))
-                .mapToLong(Thread::getId)
+                .mapToLong(Thread::threadId)
                 .toArray();
         long[] before = allocated(threads);
         round.run();

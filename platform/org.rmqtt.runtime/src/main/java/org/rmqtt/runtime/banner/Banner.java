@@ -165,7 +165,10 @@ public final class Banner {
         if (secure) {
             return true; // its certificate may be one that nobody here knows, so that nothing is asked
         }
-        URL url = new URL("http", address.getHostString(), address.getPort(), CONSOLE_PATH);
+        String host = address.getHostString();
+        URL url = URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort()
+                        + CONSOLE_PATH)
+                .toURL();
         HttpURLConnection connection = (HttpURLConnection) url.openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS);
         connection.setReadTimeout(CONNECT_MILLIS);
