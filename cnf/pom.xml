@@ -92,7 +92,6 @@
     <!-- that of Netty's BOM -->
     <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
     <night-config.version>3.8.3</night-config.version>
-    <asm.version>9.11.1</asm.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>

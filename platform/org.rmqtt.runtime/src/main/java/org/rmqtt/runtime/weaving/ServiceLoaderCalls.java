@@ -1,19 +1,38 @@
 package org.rmqtt.runtime.weaving;
 
+import static java.lang.constant.ConstantDescs.CD_Class;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.lang.reflect.Modifier;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.CodeModel;
+import java.lang.classfile.Label;
+import java.lang.classfile.attribute.StackMapFrameInfo;
+import java.lang.classfile.attribute.StackMapFrameInfo.ObjectVerificationTypeInfo;
+import java.lang.classfile.attribute.StackMapFrameInfo.VerificationTypeInfo;
+import java.lang.classfile.attribute.StackMapTableAttribute;
+import java.lang.classfile.constantpool.LoadableConstantEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.constantpool.PoolEntry;
+import java.lang.classfile.instruction.ConstantInstruction.LoadConstantInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDesc;
+import java.lang.constant.DirectMethodHandleDesc.Kind;
+import java.lang.constant.DynamicCallSiteDesc;
+import java.lang.constant.MethodHandleDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.AccessFlag;
+import java.util.List;
 import java.util.Optional;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Label;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
+import java.util.stream.StreamSupport;
 
 /**
  * Rewrites a class file so that its calls of {@code ServiceLoader.load} search its own class loader instead of the system class loader,
@@ -29,25 +48,25 @@ import org.objectweb.asm.Type;
  * }
  * </pre>
  */
-final class ServiceLoaderCalls extends ClassVisitor implements Opcodes {
+final class ServiceLoaderCalls {
     private static final String SERVICE_LOADER = "java/util/ServiceLoader";
     private static final String ADDED_NAME = "rmqtt$load";
-    private static final int ADDED_ACCESS = ACC_PRIVATE | ACC_STATIC | ACC_SYNTHETIC;
-    private static final String WITHOUT_LOADER = "(Ljava/lang/Class;)Ljava/util/ServiceLoader;";
-    private static final String WITH_LOADER = "(Ljava/lang/Class;Ljava/lang/ClassLoader;)Ljava/util/ServiceLoader;";
-    private static final String GETS_LOADER = "()Ljava/lang/ClassLoader;";
-    private static final int MAJOR_OFFSET = 6;
+    private static final int ADDED_ACCESS = ClassFile.ACC_PRIVATE | ClassFile.ACC_STATIC | ClassFile.ACC_SYNTHETIC;
+    private static final ClassDesc CD_SERVICE_LOADER = ClassDesc.ofInternalName(SERVICE_LOADER);
+    private static final ClassDesc CD_CLASS_LOADER = ClassDesc.of("java.lang.ClassLoader");
+    private static final ClassDesc CD_THREAD = ClassDesc.of("java.lang.Thread");
+    private static final MethodTypeDesc WITHOUT_LOADER = MethodTypeDesc.of(CD_SERVICE_LOADER, CD_Class);
+    private static final MethodTypeDesc WITH_LOADER = MethodTypeDesc.of(CD_SERVICE_LOADER, CD_Class, CD_CLASS_LOADER);
+    private static final MethodTypeDesc GETS_LOADER = MethodTypeDesc.of(CD_CLASS_LOADER);
 
-    private final String self;
+    private final ClassModel original;
+    private final ClassDesc self;
     private final boolean isInterface;
-    private final int major;
-    private boolean hasCalls;
 
-    private ServiceLoaderCalls(ClassReader reader, ClassWriter writer, int major) {
-        super(ASM9, writer);
-        self = reader.getClassName();
-        isInterface = Modifier.isInterface(reader.getAccess());
-        this.major = major;
+    private ServiceLoaderCalls(ClassModel original) {
+        this.original = original;
+        self = original.thisClass().asSymbol();
+        isInterface = original.flags().has(AccessFlag.INTERFACE);
     }
 
     /** The new class file; empty if the class makes no such call, or is too old for the added methods. */
@@ -55,94 +74,105 @@ final class ServiceLoaderCalls extends ClassVisitor implements Opcodes {
         if (!new String(classFile, ISO_8859_1).contains(SERVICE_LOADER)) {
             return Optional.empty();
         }
-        short major = ByteBuffer.wrap(classFile).getShort(MAJOR_OFFSET);
-        // ASM rejects the version of a later Java release even if it can parse the class
-        ClassReader reader = new ClassReader(withMajor(classFile.clone(), (short) Math.min(major, V17)));
-        ClassWriter writer = new ClassWriter(reader, 0);
-        ServiceLoaderCalls calls = new ServiceLoaderCalls(reader, writer, major);
-        reader.accept(calls, 0);
-        return calls.hasCalls && major >= (calls.isInterface ? V1_8 : V1_5)
-                ? Optional.of(withMajor(writer.toByteArray(), major))
-                : Optional.empty();
+        // Generating stack maps needs the superclasses of the bundle's types, so the original frames are copied.
+        ClassFile files = ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS);
+        return new ServiceLoaderCalls(files.parse(classFile)).rewrite(files);
     }
 
-    private static byte[] withMajor(byte[] classFile, short major) {
-        ByteBuffer.wrap(classFile).putShort(MAJOR_OFFSET, major);
-        return classFile;
+    private Optional<byte[]> rewrite(ClassFile files) {
+        if (original.majorVersion() < (isInterface ? ClassFile.JAVA_8_VERSION : ClassFile.JAVA_5_VERSION)
+                || StreamSupport.stream(original.constantPool().spliterator(), false)
+                        .noneMatch(ServiceLoaderCalls::isLoad)) {
+            return Optional.empty();
+        }
+        ClassTransform calls = ClassTransform.transformingMethods((method, element) -> {
+            if (element instanceof CodeModel code) {
+                method.withCode(builder -> copy(code, builder));
+            } else {
+                method.with(element);
+            }
+        });
+        return Optional.of(files.transformClass(original, calls.andThen(ClassTransform.endHandler(this::addMethods))));
     }
 
-    @Override
-    public MethodVisitor visitMethod(int access, String method, String type, String signature, String[] exceptions) {
-        return new MethodVisitor(api, super.visitMethod(access, method, type, signature, exceptions)) {
-            @Override
-            public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean onInterface) {
-                if (recordIfLoad(owner, name, descriptor)) {
-                    super.visitMethodInsn(opcode, self, ADDED_NAME, descriptor, isInterface);
-                } else {
-                    super.visitMethodInsn(opcode, owner, name, descriptor, onInterface);
-                }
-            }
-
-            @Override
-            public void visitInvokeDynamicInsn(String name, String descriptor, Handle bootstrap, Object... arguments) {
-                Object[] redirected = Arrays.stream(arguments)
-                        .map(ServiceLoaderCalls.this::redirectConstant)
-                        .toArray();
-                super.visitInvokeDynamicInsn(name, descriptor, bootstrap, redirected);
-            }
-
-            @Override
-            public void visitLdcInsn(Object constant) {
-                super.visitLdcInsn(redirectConstant(constant));
-            }
+    /** Whether a constant is a method {@code ServiceLoader.load} that is redirected, or a handle of one. */
+    private static boolean isLoad(PoolEntry constant) {
+        return switch (constant) {
+            case MethodHandleEntry handle -> isLoad(handle.reference());
+            case MemberRefEntry member ->
+                member.owner().name().equalsString(SERVICE_LOADER)
+                        && member.name().equalsString("load")
+                        && (member.type().isMethodType(WITHOUT_LOADER)
+                                || member.type().isMethodType(WITH_LOADER));
+            default -> false;
         };
     }
 
-    private Object redirectConstant(Object constant) {
-        return constant instanceof Handle handle && recordIfLoad(handle.getOwner(), handle.getName(), handle.getDesc())
-                ? new Handle(H_INVOKESTATIC, self, ADDED_NAME, handle.getDesc(), isInterface)
-                : constant;
-    }
-
-    private boolean recordIfLoad(String owner, String name, String descriptor) {
-        boolean isLoad = owner.equals(SERVICE_LOADER)
-                && name.equals("load")
-                && (descriptor.equals(WITHOUT_LOADER) || descriptor.equals(WITH_LOADER));
-        hasCalls |= isLoad;
-        return isLoad;
-    }
-
-    @Override
-    public void visitEnd() {
-        addLoadWithoutLoader(super.visitMethod(ADDED_ACCESS, ADDED_NAME, WITHOUT_LOADER, null, null));
-        addLoadWithLoader(super.visitMethod(ADDED_ACCESS, ADDED_NAME, WITH_LOADER, null, null));
-    }
-
-    private void addLoadWithoutLoader(MethodVisitor code) {
-        code.visitVarInsn(ALOAD, 0);
-        code.visitMethodInsn(INVOKESTATIC, "java/lang/Thread", "currentThread", "()Ljava/lang/Thread;", false);
-        code.visitMethodInsn(INVOKEVIRTUAL, "java/lang/Thread", "getContextClassLoader", GETS_LOADER, false);
-        code.visitMethodInsn(INVOKESTATIC, self, ADDED_NAME, WITH_LOADER, isInterface);
-        code.visitInsn(ARETURN);
-        code.visitMaxs(2, 1);
-    }
-
-    private void addLoadWithLoader(MethodVisitor code) {
-        Label load = new Label();
-        code.visitVarInsn(ALOAD, 1);
-        code.visitMethodInsn(INVOKESTATIC, "java/lang/ClassLoader", "getSystemClassLoader", GETS_LOADER, false);
-        code.visitJumpInsn(IF_ACMPNE, load);
-        code.visitLdcInsn(Type.getObjectType(self));
-        code.visitMethodInsn(INVOKEVIRTUAL, "java/lang/Class", "getClassLoader", GETS_LOADER, false);
-        code.visitVarInsn(ASTORE, 1);
-        code.visitLabel(load);
-        if (major >= V1_6) {
-            code.visitFrame(F_SAME, 0, null, 0, null);
+    private void copy(CodeModel code, CodeBuilder builder) {
+        for (CodeElement element : code) {
+            switch (element) {
+                case InvokeInstruction call
+                when isLoad(call.method()) -> builder.invokestatic(self, ADDED_NAME, call.typeSymbol(), isInterface);
+                case InvokeDynamicInstruction call
+                when arguments(call).stream().anyMatch(ServiceLoaderCalls::isLoad) ->
+                    builder.invokedynamic(DynamicCallSiteDesc.of(
+                            call.bootstrapMethod(),
+                            call.name().stringValue(),
+                            call.typeSymbol(),
+                            arguments(call).stream().map(this::redirected).toArray(ConstantDesc[]::new)));
+                case LoadConstantInstruction load
+                when isLoad(load.constantEntry()) -> builder.ldc(redirected(load.constantEntry()));
+                default -> builder.with(element);
+            }
         }
-        code.visitVarInsn(ALOAD, 0);
-        code.visitVarInsn(ALOAD, 1);
-        code.visitMethodInsn(INVOKESTATIC, SERVICE_LOADER, "load", WITH_LOADER, false);
-        code.visitInsn(ARETURN);
-        code.visitMaxs(2, 2);
+        code.findAttribute(Attributes.stackMapTable())
+                .ifPresent(frames -> builder.with(StackMapTableAttribute.of(frames.entries())));
+    }
+
+    private static List<LoadableConstantEntry> arguments(InvokeDynamicInstruction call) {
+        return call.invokedynamic().bootstrap().arguments();
+    }
+
+    private ConstantDesc redirected(LoadableConstantEntry constant) {
+        return constant instanceof MethodHandleEntry handle && isLoad(handle)
+                ? MethodHandleDesc.of(
+                        isInterface ? Kind.INTERFACE_STATIC : Kind.STATIC,
+                        self,
+                        ADDED_NAME,
+                        handle.reference().type().stringValue())
+                : constant.constantValue();
+    }
+
+    private void addMethods(ClassBuilder builder) {
+        builder.withMethodBody(ADDED_NAME, WITHOUT_LOADER, ADDED_ACCESS, this::loadWithoutLoader);
+        builder.withMethodBody(ADDED_NAME, WITH_LOADER, ADDED_ACCESS, this::loadWithLoader);
+    }
+
+    private void loadWithoutLoader(CodeBuilder code) {
+        code.aload(0)
+                .invokestatic(CD_THREAD, "currentThread", MethodTypeDesc.of(CD_THREAD))
+                .invokevirtual(CD_THREAD, "getContextClassLoader", GETS_LOADER)
+                .invokestatic(self, ADDED_NAME, WITH_LOADER, isInterface)
+                .areturn();
+    }
+
+    private void loadWithLoader(CodeBuilder code) {
+        Label load = code.newLabel();
+        code.aload(1)
+                .invokestatic(CD_CLASS_LOADER, "getSystemClassLoader", GETS_LOADER)
+                .if_acmpne(load)
+                .ldc(self)
+                .invokevirtual(CD_Class, "getClassLoader", GETS_LOADER)
+                .astore(1)
+                .labelBinding(load)
+                .aload(0)
+                .aload(1)
+                .invokestatic(CD_SERVICE_LOADER, "load", WITH_LOADER)
+                .areturn();
+        if (original.majorVersion() >= ClassFile.JAVA_6_VERSION) {
+            List<VerificationTypeInfo> parameters =
+                    List.of(ObjectVerificationTypeInfo.of(CD_Class), ObjectVerificationTypeInfo.of(CD_CLASS_LOADER));
+            code.with(StackMapTableAttribute.of(List.of(StackMapFrameInfo.of(load, parameters, List.of()))));
+        }
     }
 }

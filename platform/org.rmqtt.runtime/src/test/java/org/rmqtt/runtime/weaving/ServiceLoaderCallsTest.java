@@ -1,5 +1,6 @@
 package org.rmqtt.runtime.weaving;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -10,6 +11,8 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ServiceLoader;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
@@ -61,6 +64,20 @@ class ServiceLoaderCallsTest {
         }
     }
 
+    /** Its frames have a handler, an uninitialized object, and the common superclass of two types. */
+    public static final class WithFrames implements LongSupplier {
+        @Override
+        public long getAsLong() {
+            try {
+                long count = ServiceLoader.load(Service.class).stream().count();
+                Number number = count > 0 ? new AtomicLong(count > 1 ? -1 : count) : new AtomicInteger();
+                return number.longValue();
+            } catch (IllegalStateException e) {
+                return -1;
+            }
+        }
+    }
+
     interface Loading extends LongSupplier {
         @Override
         default long getAsLong() {
@@ -104,21 +121,37 @@ class ServiceLoaderCallsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Plain, 1", "ByContextLoader, 1", "ByMethodReference, 1", "InInterface, 1", "ByOtherLoader, 0"})
+    @CsvSource({
+        "Plain, 1",
+        "ByContextLoader, 1",
+        "ByMethodReference, 1",
+        "InInterface, 1",
+        "WithFrames, 1",
+        "ByOtherLoader, 0"
+    })
     void aCallSearchesTheCallersLoaderInPlaceOfTheSystemLoader(String caller, long expected) throws Exception {
         assertThat(providers(caller, false)).isZero();
         assertThat(providers(caller, true)).isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @ValueSource(shorts = {49, 69, 127})
-    void aClassOfAnEarlierOrLaterJavaReleaseIsRewrittenAndKeepsItsVersion(short major) throws IOException {
+    @ValueSource(shorts = {49, 50, 69})
+    void aClassOfAnySupportedJavaReleaseIsRewrittenAndKeepsItsVersion(short major) throws IOException {
         byte[] original = classFile(Plain.class.getName());
         ByteBuffer.wrap(original).putShort(6, major);
 
         byte[] rewritten = ServiceLoaderCalls.redirect(original).orElseThrow();
 
         assertThat(ByteBuffer.wrap(rewritten).getShort(6)).isEqualTo(major);
+    }
+
+    @Test
+    void aClassIsRewrittenWithoutLoadingTheTypesInItsFrames() throws IOException {
+        String text = new String(classFile(WithFrames.class.getName()), ISO_8859_1);
+        byte[] original = text.replace("java/util/concurrent/atomic/", "only/this/bundle/can/see/it/")
+                .getBytes(ISO_8859_1);
+
+        assertThat(ServiceLoaderCalls.redirect(original)).isPresent();
     }
 
     @Test
