@@ -21,11 +21,8 @@ import org.rmqtt.api.tls.ClientTls;
  */
 public final class HttpCalls {
     static {
-        // the JDK reads both once, when its first client is created
+        // the JDK reads it once, when its first client is created
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
-        // the default from Java 20 on; Java 17 reuses a connection after 20 idle minutes, when firewalls have dropped
-        // it
-        System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "30");
     }
 
     private HttpCalls() {}

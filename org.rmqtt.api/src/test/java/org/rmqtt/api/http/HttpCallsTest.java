@@ -73,11 +73,6 @@ class HttpCallsTest {
     }
 
     @Test
-    void idleConnectionsAreClosedBeforeAFirewallForgetsThem() {
-        assertThat(Integer.getInteger("jdk.httpclient.keepalive.timeout")).isEqualTo(30);
-    }
-
-    @Test
     void givesStatusAndBody() throws Exception {
         CompletableFuture<HttpResponse<byte[]>> answer = call(LONG, 5);
         try (Socket socket = accept(HEADER + "5\r\n\r\nhel")) {

@@ -60,8 +60,7 @@ public final class Main {
         NodeDirectories directories = NodeDirectories.of(options);
         directories.prepare();
         directories.record(options);
-        // the JDK reads these once, when any bundle creates the first HTTP client; HttpCalls explains them
-        System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "30");
+        // the JDK reads this once, when any bundle creates the first HTTP client; HttpCalls needs it
         System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
         LogSetup.begin();
         Preloader.begin("rmqtt-ahead", Preloader::setUpLibrary);

@@ -59,7 +59,7 @@ record InitCommand(Arguments arguments) {
         return Optional.of(url);
     }
 
-    @SuppressWarnings("SystemConsoleNull") // it is null in Java 17 and 25
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal
     private String ask(String option, String question, String absent) {
         Console console = System.console();
         if (arguments.has(option) || console == null || !Terminal.isAttached()) {

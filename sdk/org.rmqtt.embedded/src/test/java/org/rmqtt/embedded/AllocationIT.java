@@ -29,8 +29,8 @@ class AllocationIT {
     /** The cheapest round counts, which excludes class loading, growing tables, timers and fragmented reads. */
     private static final int ROUNDS = 12;
 
-    /** From Java 25 on, Netty uses Unsafe only with a flag, which {@code rmqttd} sets and the tests do not. */
-    private static final int BYTES_WITHOUT_UNSAFE = Runtime.version().feature() >= 25 ? 135 : 0;
+    /** Netty uses Unsafe only with a flag, which {@code rmqttd} sets and the tests do not. */
+    private static final int BYTES_WITHOUT_UNSAFE = 135;
 
     private static final int BROKERS = 8;
     private static final int BATCH = 64;

@@ -6,15 +6,10 @@ import java.io.Console;
 public final class Terminal {
     private Terminal() {}
 
-    /** Whether both standard input and standard output are a terminal. Java 22 to 24 have a console for a pipe too. */
-    @SuppressWarnings("SystemConsoleNull") // it is null in Java 17 and 25
+    /** Whether both standard input and standard output are a terminal. */
+    @SuppressWarnings("SystemConsoleNull") // it is null without a terminal
     public static boolean isAttached() {
         Console console = System.console();
-        try {
-            return console != null
-                    && Boolean.TRUE.equals(Console.class.getMethod("isTerminal").invoke(console));
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 }

@@ -18,20 +18,13 @@ record Footprint(Map<String, Integer> counts) {
     private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" #\\d+ ");
 
     /**
-     * What grows up to a fixed limit whether or not plug-ins change. Up to Java 17, the JVM creates a DelegatingClassLoader for each
-     * method that has been called by reflection more than 15 times; one that refers to a plug-in would hold that bundle's loader, which is
-     * counted. The others are pools that create their threads on demand; Ratis has eight timers, which never stop.
+     * What grows up to a fixed limit whether or not plug-ins change. These pools create their threads on demand;
+     * Ratis has eight timers, which never stop.
      */
-    private static final Pattern BOUNDED = Pattern.compile(
-            "loader .*DelegatingClassLoader|thread (C. CompilerThread|CM Event Dispatcher|qtp|rmqtt-events|rmqtt-timer|timerN).*");
+    private static final Pattern BOUNDED =
+            Pattern.compile("thread (C. CompilerThread|CM Event Dispatcher|qtp|rmqtt-events|rmqtt-timer|timerN).*");
 
     static final String BUNDLE_LOADERS = "loader org.apache.felix.framework.BundleWiringImpl$BundleClassLoader";
-
-    /**
-     * On Java 17, the method handles that all records share cache a strong reference to their last user (JDK-8078641), which may or may
-     * not be an old revision. A leak adds a loader in every round, so it exceeds this allowance from the third round on.
-     */
-    private static final int LOADERS_IN_JDK_CACHES = Runtime.version().feature() == 17 ? 2 : 0;
 
     static Footprint of(BrokerProcess broker) throws IOException, InterruptedException {
         Commands.jcmd(broker.pid(), "GC.run");
@@ -64,7 +57,6 @@ record Footprint(Map<String, Integer> counts) {
     Map<String, Integer> leaksSince(Footprint before) {
         Map<String, Integer> leaks = growthSince(before);
         leaks.keySet().removeIf(BOUNDED.asMatchPredicate());
-        leaks.computeIfPresent(BUNDLE_LOADERS, (kind, count) -> count > LOADERS_IN_JDK_CACHES ? count : null);
         return leaks;
     }
 }
