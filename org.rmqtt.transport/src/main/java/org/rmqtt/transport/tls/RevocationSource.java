@@ -55,11 +55,11 @@ public record RevocationSource(String location, Duration refresh) {
 
     private byte[] download() {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        HttpClient client =
+                HttpCalls.client().followRedirects(HttpClient.Redirect.NORMAL).build();
         try {
             HttpResponse<byte[]> response = HttpCalls.send(
-                            HttpCalls.client()
-                                    .followRedirects(HttpClient.Redirect.NORMAL)
-                                    .build(),
+                            client,
                             HttpRequest.newBuilder(HttpCalls.url(location)).build(),
                             TIMEOUT,
                             MAX_BYTES + 1,
@@ -72,6 +72,7 @@ public record RevocationSource(String location, Duration refresh) {
         } catch (CompletionException e) {
             throw new IllegalArgumentException(this + " cannot be downloaded: " + e.getCause(), e);
         } finally {
+            client.shutdownNow();
             timer.shutdownNow();
         }
     }

@@ -115,6 +115,7 @@ final class CollectorSender implements HttpSender {
     @Override
     public CompletableResultCode shutdown() {
         underWay.cancel(true);
+        client.shutdownNow();
         return CompletableResultCode.ofSuccess();
     }
 }

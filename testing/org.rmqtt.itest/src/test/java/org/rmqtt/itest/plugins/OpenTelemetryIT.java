@@ -289,7 +289,7 @@ class OpenTelemetryIT {
         }
         String left = threads();
         while (left.contains("\"HttpClient-")) {
-            // Java ends it when the client has been collected
+            // it ends asynchronously
             left = threads();
         }
         assertThat(left).contains("rmqtt-loop").doesNotContain("opentelemetry");

@@ -82,7 +82,7 @@ class PluginLifeIT {
             if (cycle == CYCLES - 1) {
                 String left = threads();
                 while (left.contains("\"HttpClient-")) {
-                    // Java ends it when the client has been collected
+                    // it ends asynchronously
                     left = threads();
                 }
                 assertThat(left)

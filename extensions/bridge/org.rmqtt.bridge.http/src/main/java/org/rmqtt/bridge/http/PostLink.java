@@ -84,12 +84,10 @@ final class PostLink extends BatchLink<String> {
         if (System.nanoTime() - notBeforeNanos < 0) {
             throw new IOException(lastError);
         }
-        if (client == null) {
-            client = HttpCalls.client()
-                    .executor(Runnable::run)
-                    .sslContext(site.tls("root_cert"))
-                    .build();
-        }
+        client = HttpCalls.client()
+                .executor(Runnable::run)
+                .sslContext(site.tls("root_cert"))
+                .build();
         if (format.isInflux) {
             postNothing(false);
             return;
@@ -202,5 +200,9 @@ final class PostLink extends BatchLink<String> {
     @Override
     protected void disconnect() {
         timer.shutdownNow();
+        if (client != null) {
+            client.shutdownNow();
+            client = null;
+        }
     }
 }

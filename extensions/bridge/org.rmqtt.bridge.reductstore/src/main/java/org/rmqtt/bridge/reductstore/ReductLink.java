@@ -48,12 +48,10 @@ final class ReductLink implements Link {
     public void open() throws Exception {
         timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, site.name() + "-timer"));
         timer.setRemoveOnCancelPolicy(true);
-        if (client == null) {
-            client = HttpCalls.client()
-                    .executor(Runnable::run)
-                    .sslContext(site.settings().flag("verify_ssl") ? site.tls("root_cert") : AnyServer.tls())
-                    .build();
-        }
+        client = HttpCalls.client()
+                .executor(Runnable::run)
+                .sslContext(site.settings().flag("verify_ssl") ? site.tls("root_cert") : AnyServer.tls())
+                .build();
         try {
             call(request("info"));
         } catch (IOException e) {
@@ -154,10 +152,13 @@ final class ReductLink implements Link {
         return "";
     }
 
-    /** The client of Java 17 ends when nobody has it any more. */
     @Override
     public void close() {
         timer.shutdownNow();
+        if (client != null) {
+            client.shutdownNow();
+            client = null;
+        }
         writers.clear();
     }
 }

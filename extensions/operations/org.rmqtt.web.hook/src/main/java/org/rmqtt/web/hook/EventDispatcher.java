@@ -183,6 +183,7 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
             Thread.currentThread().interrupt();
         }
         targets.values().forEach(Target::close);
+        client.shutdownNow();
         executor.shutdownNow();
     }
 }
