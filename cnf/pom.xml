@@ -109,7 +109,7 @@
     <jackson-core.version>2.23.1</jackson-core.version>
     <re2j.version>1.9</re2j.version>
     <jackson.version>2.23.1</jackson.version>
-    <acme4j.version>4.0.0</acme4j.version>
+    <acme4j.version>5.1.0</acme4j.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <jose4j.version>0.9.7</jose4j.version>
     <nimbus.oidc.version>11.39.1</nimbus.oidc.version>
