@@ -9,9 +9,8 @@ updates:
     ignore:
       - dependency-name: "org.junit*"
       - dependency-name: "biz.aQute.bnd:*"
-      # cnf/pom.xml has the reasons.
+      # cnf/pom.xml has the reason.
       - dependency-name: "io.netty:netty-tcnative*"
-      - {dependency-name: "org.mariadb.jdbc:*", update-types: ["version-update:semver-major"]}
   - package-ecosystem: npm
     directories: [/cnf/lint, /testing/org.rmqtt.itest/src/test/js]
     schedule: {interval: monthly}

@@ -124,8 +124,7 @@
     <commons-codec.version>1.23.0</commons-codec.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <!-- 4.0 requires TLS by default, so it would reject the URLs of existing configurations -->
-    <mariadb.version>3.5.11</mariadb.version>
+    <mariadb.version>4.0.0</mariadb.version>
     <unboundid.version>7.0.7</unboundid.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <marked.version>18.1.3</marked.version>

@@ -132,7 +132,7 @@ class AuthSqlIT {
                             + Files.readString(schema()));
             authenticates(
                     server,
-                    "jdbc:mariadb://127.0.0.1:" + port + "/mqtt",
+                    "jdbc:mariadb://127.0.0.1:" + port + "/mqtt?sslMode=disable",
                     sql -> Tools.run(
                             data, "mariadb", "--no-defaults", "--socket=" + data.resolve("socket"), "-e", sql, "mqtt"));
         }

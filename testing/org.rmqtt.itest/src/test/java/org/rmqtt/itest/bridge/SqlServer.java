@@ -72,7 +72,7 @@ final class SqlServer implements AutoCloseable {
     }
 
     String keys() {
-        return "url = 'jdbc:" + kind + "://127.0.0.1:" + port + (isPostgres() ? "/postgres" : "/test")
+        return "url = 'jdbc:" + kind + "://127.0.0.1:" + port + (isPostgres() ? "/postgres" : "/test?sslMode=disable")
                 + "'; username = 'rmqtt'; password = 'db-secret'";
     }
 

@@ -119,8 +119,8 @@ class SqlServersIT {
             db.query("CREATE TABLE numbers (n int); CREATE USER reader@'127.0.0.1' IDENTIFIED BY 'db-secret';"
                     + "GRANT SELECT, INSERT, UPDATE, DELETE ON test.* TO reader@'127.0.0.1';"
                     + "DELETE FROM mysql.db WHERE user IN ('', 'PUBLIC'); FLUSH PRIVILEGES");
-            String url =
-                    "jdbc:" + kind + "://127.0.0.1:" + BrokerProcess.freePort() + ",127.0.0.1:" + db.port() + "/test";
+            String url = "jdbc:" + kind + "://127.0.0.1:" + BrokerProcess.freePort() + ",127.0.0.1:" + db.port()
+                    + "/test?sslMode=disable";
             assertThat(test(url, "rmqtt", "n")).contains("\"ok\":true");
             assertThat(test(url, "rmqtt", "typo")).contains("\"ok\":false", "typo");
             assertThat(test(url, "reader", "n")).contains("CREATE command denied");
