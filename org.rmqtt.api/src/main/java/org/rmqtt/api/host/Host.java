@@ -24,19 +24,29 @@ public final class Host {
     private Host() {}
 
     /**
-     * The data directory of the node: the framework property {@code rmqtt.data.dir}, or else {@code rmqtt} in the data area of the
-     * framework. It is created if it is missing.
+     * The data directory of the node: the framework property {@code rmqtt.data.dir}, or else {@code rmqtt-data} in Karaf's
+     * directory, or else {@code rmqtt} in the data area of the framework. It is created if it is missing.
      *
      * @throws UncheckedIOException if it cannot be created
      */
     public static Path dataDirectory(BundleContext context) {
         String configured = context.getProperty(DATA_DIRECTORY);
-        Path directory =
-                configured == null || configured.isBlank() ? inFramework(context) : Path.of(configured.strip());
+        Path directory = configured == null || configured.isBlank() ? byDefault(context) : Path.of(configured.strip());
         if (!Files.isDirectory(directory)) {
             create(directory);
         }
         return directory;
+    }
+
+    /** {@code karaf clean} deletes the framework's data area. Data that is already there stays, where a rollback finds it. */
+    private static Path byDefault(BundleContext context) {
+        Path cached = inFramework(context);
+        String karaf = context.getProperty("karaf.base");
+        if (karaf == null) {
+            return cached;
+        }
+        Path outside = Path.of(karaf, "rmqtt-data").toAbsolutePath();
+        return Files.exists(cached) && !Files.exists(outside) ? cached : outside;
     }
 
     /** The area of the system bundle, because that of any other is deleted when the bundle is uninstalled. */

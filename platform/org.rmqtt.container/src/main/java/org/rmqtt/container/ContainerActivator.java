@@ -16,6 +16,7 @@ import org.rmqtt.runtime.plugin.ConfiguredPlugins;
 import org.rmqtt.runtime.plugin.Lifecycle;
 import org.rmqtt.support.backup.DataFiles;
 import org.rmqtt.support.lock.FolderLock;
+import org.slf4j.LoggerFactory;
 
 /** Locks the data directory, and registers the services that the components of this bundle look up when they start. */
 public final class ContainerActivator implements BundleActivator {
@@ -25,6 +26,13 @@ public final class ContainerActivator implements BundleActivator {
     @Override
     public void start(BundleContext context) throws IOException {
         Path data = Host.dataDirectory(context);
+        String cleaned = context.getProperty("karaf.data");
+        if (cleaned != null && data.startsWith(cleaned)) {
+            LoggerFactory.getLogger(ContainerActivator.class)
+                    .warn(
+                            "Data directory {} will be deleted by karaf clean. Stop Karaf, move it elsewhere, and set rmqtt.data.dir in etc/custom.properties",
+                            data);
+        }
         lock = FolderLock.take(data, DataFiles.NODE_LOCK, FolderLock.PATIENCE_MILLIS);
         context.registerService(
                 ConfigurationPlugin.class,

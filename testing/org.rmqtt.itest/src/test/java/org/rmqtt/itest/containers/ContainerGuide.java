@@ -47,7 +47,7 @@ final class ContainerGuide {
                 .toURI());
         String[] arguments = {
             "--release",
-            "17",
+            "25",
             "-proc:none",
             "-cp",
             api + File.pathSeparator + annotations,

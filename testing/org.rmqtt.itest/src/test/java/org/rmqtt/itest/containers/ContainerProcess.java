@@ -39,14 +39,8 @@ final class ContainerProcess implements AutoCloseable {
         return process.pid();
     }
 
-    void type(String line) throws IOException {
-        process.getOutputStream().write((line + "\n").getBytes(UTF_8));
-        process.getOutputStream().flush();
-    }
-
-    /** Without terminal control sequences. */
     String output() throws IOException {
-        return new String(Files.readAllBytes(output), UTF_8).replaceAll("\\e\\[[0-9;?]*[a-zA-Z]|\r", "");
+        return new String(Files.readAllBytes(output), UTF_8);
     }
 
     /** Fails at once if the process exits. */

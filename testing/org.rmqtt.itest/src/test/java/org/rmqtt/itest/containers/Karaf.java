@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -24,14 +25,14 @@ import org.rmqtt.test.support.Ports;
 import org.rmqtt.test.support.process.Commands;
 
 /**
- * A stock Karaf with the broker's repository, driven through its console. It has no SSH, JMX or shutdown port and no remote Maven
+ * Karaf with the broker as a boot feature, as the guide sets it up, and driven through its files. It has no SSH, JMX or shutdown port and no remote Maven
  * repository, and the features' configurations name free ports.
  */
 final class Karaf implements AutoCloseable {
     private static final String VERSION = System.getProperty("rmqtt.version");
     private static final String FEATURES =
             "system/org/rmqtt/rmqtt-features/%1$s/rmqtt-features-%1$s-features.xml".formatted(VERSION);
-    private static final Pattern SUPPORTED_JAVA = Pattern.compile("JAVA_VERSION=\"(?:1[7-9]|2[0-3])");
+    private static final Pattern PROVISIONED = Pattern.compile("(?s)site\\.xml.*Changes to perform.*\\| Done\\.");
     private static final Pattern BROKER_THREAD =
             Pattern.compile("(?m)^\"((?:rmqtt-|grpc-|kafka-|HttpClient-|globalEventExecutor)[^\"\\n]*)\" #");
 
@@ -39,7 +40,6 @@ final class Karaf implements AutoCloseable {
     private final int port = Ports.free();
     private final int httpPort = Ports.free();
     private ContainerProcess process;
-    private int commands;
 
     /** Installs Karaf into a new directory. */
     Karaf(Path home) throws Exception {
@@ -50,7 +50,7 @@ final class Karaf implements AutoCloseable {
         Map<String, String> variables =
                 Map.of("RMQTT", BrokerProcess.root().resolve("run/target").toString(), "KARAF", home.toString());
         try (Terminal terminal = new Terminal(home, Map.of(), variables)) {
-            assertThat(terminal.run(ContainerGuide.block("$KARAF/system"))).isEmpty();
+            assertThat(terminal.run(ContainerGuide.block("featuresBoot"))).isEmpty();
         }
         edit(FEATURES, text -> Terminal.localized(text, Map.of("1883", "" + port, "6060", "" + httpPort)));
         edit("etc/org.apache.karaf.features.cfg", text -> text.replaceAll("(?m)^ +(?:ssh|management)/.*\n", ""));
@@ -64,11 +64,9 @@ final class Karaf implements AutoCloseable {
                         org.ops4j.pax.url.mvn.settings = ${karaf.home}/settings.xml
                         """);
         // File Install's write-back races with its own scan: it can read a truncated file, or delete a recreated one.
-        // config:update writes the file without it.
         Files.writeString(home.resolve("etc/custom.properties"), """
 
                 karaf.shutdown.port = -1
-                karaf.delay.console = true
                 felix.fileinstall.enableConfigSave = false
                 org.apache.felix.http.require.config = true
                 """, StandardOpenOption.APPEND);
@@ -80,74 +78,43 @@ final class Karaf implements AutoCloseable {
         edit(FEATURES, text -> text.replace(element, element + "      " + line + "\n"));
     }
 
-    /** Starts Karaf, and waits for its console's commands. */
-    void start() throws IOException {
+    /** Starts Karaf, and waits for the broker's listener. */
+    void start(String... arguments) throws IOException {
         List<String> options = ContainerProcess.jvmFlags();
         options.addAll(List.of("-Xmx384m", "-Xmn48m", "-Duser.home=."));
         Map<String, String> variables = Map.of(
                 "JAVA_HOME",
-                javaHome(),
+                System.getProperty("java.home"),
                 "EXTRA_JAVA_OPTS",
                 String.join(" ", options),
                 "KARAF_EXEC",
                 "exec",
                 "CHECK_ROOT_INSTANCE_RUNNING",
                 "false");
-        process =
-                new ContainerProcess(home, variables, home.resolve("bin/karaf").toString());
-        process.awaitOutput("Karaf's prompt", output -> output.contains("karaf@root"));
-        for (String command : List.of("feature:repo-list", "config:list '(service.pid=none)'", "bundle:id 0")) {
-            until(command + " is available", () -> execute(command), output -> !hasFailed(output));
-        }
-    }
-
-    /** Karaf 4.4 does not run on Java 24 and later. */
-    private static String javaHome() throws IOException {
-        if (Runtime.version().feature() < 24) {
-            return System.getProperty("java.home");
-        }
-        try (Stream<Path> installed = Files.list(Path.of("/usr/lib/jvm"))) {
-            for (Path java : installed.sorted().toList()) {
-                Path release = java.resolve("release");
-                if (Files.exists(release)
-                        && SUPPORTED_JAVA.matcher(Files.readString(release)).find()) {
-                    return java.toString();
-                }
-            }
-        }
-        throw new AssertionError("Karaf needs Java 17 to 23 in /usr/lib/jvm; run .ci/install");
-    }
-
-    /** Installs the feature {@code rmqtt} as the guide does, and waits for its listener. */
-    void installBroker() throws IOException {
-        run(ContainerGuide.block("feature:repo-add"));
+        Stream<String> command = Stream.of(home.resolve("bin/karaf").toString(), "server");
+        process = new ContainerProcess(
+                home, variables, Stream.concat(command, Stream.of(arguments)).toArray(String[]::new));
         awaitListening(port);
     }
 
-    /** Runs console commands, one per line, which must succeed. Returns their output. */
-    String run(String lines) throws IOException {
-        StringBuilder all = new StringBuilder();
-        for (String command : lines.lines().toList()) {
-            String output = execute(command);
-            assertThat(hasFailed(output))
-                    .as("%s has failed: %s", command, output)
-                    .isFalse();
-            all.append(output);
-        }
-        return all.toString();
+    /** Writes the guide's {@code deploy/site.xml} with these features. */
+    void listFeatures(List<String> features) throws IOException {
+        String elements =
+                features.stream().map("<feature>%s</feature>"::formatted).collect(Collectors.joining());
+        write("deploy/site.xml", ContainerGuide.block("<features").replace("<feature>rmqtt-http</feature>", elements));
     }
 
-    private static boolean hasFailed(String output) {
-        return output.contains("Error executing command") || output.contains("Command not found");
+    /** Waits until Karaf has installed these features, and uninstalled the others that are no boot features. */
+    void provision(List<String> features) throws IOException {
+        int start = log().length();
+        listFeatures(features);
+        until("Karaf provisions " + features, () -> PROVISIONED.matcher(log()).find(start));
     }
 
-    private String execute(String command) throws IOException {
-        int start = process.output().length();
-        String end = "end-of-" + ++commands;
-        // The console echoes its input, but only the output lacks the quotes.
-        process.type(command + "\necho " + end + "\".\"");
-        return process.awaitOutput(command, output -> output.contains(end + "."))
-                .substring(start);
+    /** Whether the framework's cache has a bundle from a file of this name. */
+    boolean hasBundle(String file) throws IOException, InterruptedException {
+        return !Tools.run(home, "sh", "-c", "grep -lsF " + file + " data/cache/*/bundle.info; true")
+                .isBlank();
     }
 
     /** Changes a file, whose path is relative to Karaf's directory. */

@@ -62,15 +62,15 @@ class KarafClusterIT {
         steady.awaitProgress();
         drained.awaitProgress();
 
-        third.run(ContainerGuide.block("disabled_default_startups"));
+        third.write("etc/org.rmqtt.plugins.cfg", ContainerGuide.block("disabled_default_startups"));
         moving.client.awaitDisconnected();
         until("the publisher on node 3 is disconnected", () -> !drained.client.stayedConnected());
         moving.connect(2);
         steady.awaitProgress();
 
-        third.run("config:edit org.rmqtt.cluster.raft\nconfig:property-set raft.priority 100\nconfig:update");
+        third.edit("etc/org.rmqtt.cluster.raft.cfg", text -> text + "raft.priority = 100\n");
         steady.awaitProgress();
-        third.run("config:edit org.rmqtt.plugins\nconfig:property-delete disabled_default_startups\nconfig:update");
+        third.write("etc/org.rmqtt.plugins.cfg", "disabled_default_startups =\n");
         awaitMember(3, 2);
         // The priority makes it the leader.
         awaitLeader(3);
@@ -118,8 +118,7 @@ class KarafClusterIT {
             nodes.add(karaf);
             karaf.write("etc/org.rmqtt.node.cfg", "id = " + id + "\n");
             karaf.start();
-            karaf.installBroker();
-            karaf.run("feature:install rmqtt-cluster-raft rmqtt-http");
+            karaf.provision(List.of("rmqtt-cluster-raft", "rmqtt-http"));
         }
         // With the default, keep, the node would run standalone, and by design miss the cluster's messages.
         String raft = Terminal.localized(ContainerGuide.block("raft_peer_addrs"), ports) + "on_stop = drain\n";

@@ -27,11 +27,10 @@ import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.Ports;
 import org.rmqtt.test.support.RawClient;
 
-/** The features in a stock Karaf. One test runs all steps, because each start of Karaf is expensive. */
+/** The features in Karaf. One test runs all steps, because each start of Karaf is expensive. */
 @Tag("long")
 class KarafIT {
-    private static final String LISTENER = "org.rmqtt.transport.listener~tcp.local";
-    private static final String GROUPS = "rmqtt-http rmqtt-auth rmqtt-storage rmqtt-bridges";
+    private static final List<String> GROUPS = List.of("rmqtt-http", "rmqtt-auth", "rmqtt-storage", "rmqtt-bridges");
     private static final int MESSAGES = 50;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -52,14 +51,13 @@ class KarafIT {
                     "org.rmqtt.session.storage",
                     "storage.redis.url = redis://127.0.0.1:" + redis.socket().getLocalPort());
             karaf.start();
-            karaf.installBroker();
             assertThat(karaf.addresses()).containsExactly("127.0.0.1:" + karaf.port());
 
             try (Client connected = Client.onceTaken("connected", karaf.port())) {
                 assertThat(connected.subscribe("news", 2)).isEqualTo(2);
-                aListenerChangesThroughItsFileAndTheConsole();
+                aListenerChangesThroughItsFile();
                 assertServed(connected);
-                karaf.run("feature:install " + GROUPS);
+                karaf.provision(GROUPS);
                 karaf.get("/plugins/1");
                 assertServed(connected);
                 aListenerNamedTlsUsesTls();
@@ -68,6 +66,7 @@ class KarafIT {
                 unconfiguredPluginsAreIdle();
             }
             acknowledgedMessagesSurviveAKill();
+            messagesSurviveACleanStart();
             messagesSurviveTheLossOfTheNodeConfiguration();
             accessFailsClosed();
             uninstallingLeavesNoThreadOrPort();
@@ -82,13 +81,13 @@ class KarafIT {
         assertThat(connected.publish("news", "today", 1).next()).isEqualTo("news=today");
     }
 
-    private void aListenerChangesThroughItsFileAndTheConsole() throws Exception {
-        String file = "etc/" + LISTENER.replace('~', '-') + ".cfg";
-        karaf.edit(file, text -> text + "\nmax_qos_allowed = 0\n");
+    private void aListenerChangesThroughItsFile() throws Exception {
+        karaf.edit("etc/org.rmqtt.transport.listener-tcp.local.cfg", text -> text + "\nmax_qos_allowed = 0\n");
         until("the edited file applies", this::grantedQos, qos -> qos == 0);
 
-        karaf.run("config:edit " + LISTENER + "\nconfig:property-set max_qos_allowed 1\nconfig:update");
-        until("config:update applies", this::grantedQos, qos -> qos == 1);
+        karaf.edit(
+                "etc/org.rmqtt.transport.listener-tcp.local.cfg", text -> text.replace("allowed = 0", "allowed = 1"));
+        until("the second edit applies", this::grantedQos, qos -> qos == 1);
     }
 
     private int grantedQos() throws Exception {
@@ -142,7 +141,10 @@ class KarafIT {
 
     private void acknowledgedMessagesSurviveAKill() throws Exception {
         subscribeAndDisconnect("pongs", "pong");
-        karaf.run("bundle:stop " + ContainerGuide.ECHO);
+        Path deployed = karaf.home().resolve("deploy/echo.jar");
+        assertThat(karaf.hasBundle("echo.jar")).isTrue();
+        Path removed = Files.move(deployed, directory.resolve("echo.jar"));
+        until("Echo is uninstalled", () -> !karaf.hasBundle("echo.jar"));
         try (Client publisher = Client.clean("publisher", karaf.port())) {
             publisher.publish("ping/2", "queued", 1);
         }
@@ -154,9 +156,22 @@ class KarafIT {
         assertQueued("killed", acknowledged);
         try (Client pongs = Client.durable("pongs", karaf.port())) {
             assertThat(pongs.rest()).doesNotContain("pong=queued");
-            karaf.run("bundle:start " + ContainerGuide.ECHO);
+            Files.move(removed, deployed);
             until("Echo answers the queued message", pongs::received, answers -> answers.contains("pong=queued"));
         }
+    }
+
+    /** From here on, the broker is no boot feature, so that it can be uninstalled. */
+    private void messagesSurviveACleanStart() throws Exception {
+        List<String> acknowledged = queueMessages("cleaned");
+
+        karaf.kill();
+        karaf.edit(
+                "etc/org.apache.karaf.features.cfg", text -> text.replace("featuresBoot = rmqtt,", "featuresBoot ="));
+        karaf.start("clean");
+
+        assertQueued("cleaned", acknowledged);
+        karaf.get("/plugins/1");
     }
 
     private void messagesSurviveTheLossOfTheNodeConfiguration() throws Exception {
@@ -175,20 +190,23 @@ class KarafIT {
     private void accessFailsClosed() throws Exception {
         String file = "etc/org.rmqtt.auth.file.cfg";
         Tools.run(karaf.home(), "mosquitto_passwd", "-b", "-c", "etc/passwd", "sensor", "right");
-        karaf.run("feature:uninstall rmqtt-auth");
+        karaf.provision(
+                GROUPS.stream().filter(group -> !group.equals("rmqtt-auth")).toList());
         assertThat(login("wrong")).isEmpty();
 
         karaf.write(file, ContainerGuide.block("password_file"));
         awaitRefusal("without the bundle");
 
-        karaf.run("feature:install rmqtt-auth");
+        karaf.provision(GROUPS);
         until("the password is accepted", () -> login("right"), String::isEmpty);
         assertThat(login("wrong")).contains("Bad User Name or Password");
 
         Files.delete(karaf.home().resolve(file));
         awaitRefusal("without the configuration");
 
-        karaf.run(ContainerGuide.block("disabled_default_startups").replace("rmqtt-cluster-raft", "rmqtt-auth-file"));
+        karaf.write(
+                "etc/org.rmqtt.plugins.cfg",
+                ContainerGuide.block("disabled_default_startups").replace("rmqtt-cluster-raft", "rmqtt-auth-file"));
         until("a disabled plug-in refuses nobody", () -> login("wrong"), String::isEmpty);
     }
 
@@ -206,7 +224,7 @@ class KarafIT {
 
     private void uninstallingLeavesNoThreadOrPort() throws Exception {
         assertThat(karaf.brokerThreads()).isNotEmpty();
-        karaf.run("feature:uninstall rmqtt " + GROUPS);
+        karaf.provision(List.of());
         until("all threads have ended", karaf::brokerThreads, List::isEmpty);
         until("all ports are closed", karaf::addresses, List::isEmpty);
     }
