@@ -118,7 +118,7 @@
     <tahu.version>1.0.21</tahu.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jetbrains-annotations.version>26.1.0</jetbrains-annotations.version>
-    <!-- 5.0 relocates the class that the bridge replaces -->
+    <!-- 5.0 relocates its implementation: the class that the bridge replaces, and the OAuth class that it names -->
     <pulsar.version>4.2.4</pulsar.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.23.0</commons-codec.version>
@@ -344,6 +344,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>java</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                  <message>This is Java ${java.version}; the build requires JDK ${maven.compiler.release} or later. Install one and set JAVA_HOME.</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -276,7 +276,7 @@
                 <!-- the bundles are compressed already, and inflating them would delay the first start -->
                 <jar destfile="${project.build.directory}/rmqtt.jar" compress="false" filesetmanifest="skip" duplicate="preserve">
                   <manifest>
-                    <attribute name="Main-Class" value="org.rmqtt.launcher.Main"/>
+                    <attribute name="Main-Class" value="org.rmqtt.launcher.JavaCheck"/>
                     <attribute name="Implementation-Title" value="RMQTT"/>
                     <attribute name="Implementation-Version" value="${project.version}"/>
                     <attribute name="Multi-Release" value="true"/>

@@ -6,8 +6,8 @@ for %%d in ("%~dp0..") do set "broker_home=%%~fd"
 
 set "java=java"
 if defined JAVA_HOME set "java=%JAVA_HOME%\bin\java.exe"
-rem Java 17 is the first release that knows this option.
-"%java%" --enable-native-access=ALL-UNNAMED -version >nul 2>nul
+rem Java 25 is the first release that accepts this option.
+"%java%" -XX:-UseCompactObjectHeaders -version >nul 2>nul
 if errorlevel 1 goto no_java
 
 set "jar=%broker_home%\rmqtt.jar"
@@ -25,14 +25,12 @@ if not exist "%jar%" goto no_jar
 rem The script rmqttd gives the reasons for these flags.
 set "flags=-XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled"
 set "flags=%flags% -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000"
-set "flags=%flags% -XX:InlineSmallCode=1000 -XX:MetaspaceSize=96m"
-"%java%" --sun-misc-unsafe-memory-access=allow -version >nul 2>nul
-if not errorlevel 1 set "flags=%flags% --sun-misc-unsafe-memory-access=allow"
+set "flags=%flags% -XX:InlineSmallCode=1000 -XX:MetaspaceSize=96m --sun-misc-unsafe-memory-access=allow"
 "%java%" %flags% %RMQTT_JAVA_OPTS% "-Drmqtt.home=%broker_home%" -jar "%jar%" %*
 exit /b %errorlevel%
 
 :no_java
-echo rmqttd: no Java 17 or later found; install one or set JAVA_HOME 1>&2
+echo rmqttd: no Java 25 or later found; install one or set JAVA_HOME 1>&2
 exit /b 1
 
 :no_jar

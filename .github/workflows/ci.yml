@@ -11,23 +11,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {script: run, java: 25}
-          - {script: platforms, java: 25}
+        script: [run, platforms]
     uses: ./.github/workflows/script.yml
     with:
       script: ${{ matrix.script }}
-      java: ${{ matrix.java }}
-
-  # The linters need a newer Java than the broker does.
-  oldest-java:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 17, cache: maven}
-      - run: ./mvnw -B verify
 
   start:
     strategy:
@@ -42,7 +29,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: 17, cache: maven}
+        with: {distribution: temurin, java-version: 25, cache: maven}
       - name: Build, start and stop
         shell: bash
         run: |

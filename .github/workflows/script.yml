@@ -3,7 +3,6 @@ on:
   workflow_call:
     inputs:
       script: {type: string, required: true}
-      java: {type: number, required: true}
       minutes: {type: number, default: 150}
 permissions:
   contents: read
@@ -20,7 +19,7 @@ jobs:
         with: {fetch-depth: 0}
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "${{ inputs.java }}", cache: maven}
+        with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: actions/setup-node@v5
         with: {node-version: 26}
       - uses: actions/setup-python@v6

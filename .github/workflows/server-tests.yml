@@ -25,4 +25,4 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/script.yml
-    with: {script: server-tests, java: 25}
+    with: {script: server-tests}

@@ -9,4 +9,4 @@ permissions:
 jobs:
   soak:
     uses: ./.github/workflows/script.yml
-    with: {script: soak, java: 25, minutes: 360}
+    with: {script: soak, minutes: 360}

@@ -8,7 +8,6 @@
   <packaging>pom</packaging>
 
   <dependencies>
-    <!-- needs Java 21 or later -->
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>2.54.0</version></dependency>
     <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>0.14.4</version></dependency>
   </dependencies>

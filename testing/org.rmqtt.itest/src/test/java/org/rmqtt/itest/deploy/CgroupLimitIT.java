@@ -46,7 +46,7 @@ class CgroupLimitIT {
         write("groups/" + limitFile, Long.toString(2L << 30));
         write("rmqtt.jar", "");
         write("bin/rmqttd", Files.readString(BrokerProcess.root().resolve("run/rmqttd")));
-        write("runtime/release", "JAVA_VERSION=\"17\"");
+        write("runtime/release", "JAVA_VERSION=\"25\"");
         assertThat(write("runtime/bin/java", "#!/bin/sh\necho \"$@\"").toFile().setExecutable(true))
                 .isTrue();
 

@@ -3,9 +3,11 @@ package org.rmqtt.itest.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.jar.JarFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,23 @@ class StartFlagsIT {
                 .containsPattern("-XX:AOTCache=\\S+/rmqtt.jar.1700000000.25.0.1.aot ")
                 .contains("-XX:-AOTAdapterCaching")
                 .doesNotContain(".jsa");
+    }
+
+    @Test
+    void anOlderJavaIsRefusedInOneLine() throws Exception {
+        write("runtime/release", "JAVA_VERSION=\"24.0.2\"");
+        assertThat(Tools.run(home, "sh", "-c", "sh bin/rmqttd 2>&1; echo $?").lines())
+                .containsExactly("rmqttd: JAVA_HOME has Java 24; Java 25 or later is required", "1");
+    }
+
+    @Test
+    void anOlderJavaCanLoadTheMainClassOfTheJar() throws IOException {
+        try (JarFile jar = new JarFile(BrokerProcess.jar().toFile())) {
+            String main = jar.getManifest().getMainAttributes().getValue("Main-Class");
+            byte[] bytes = jar.getInputStream(jar.getEntry(main.replace('.', '/') + ".class"))
+                    .readAllBytes();
+            assertThat(ClassFile.of().parse(bytes).majorVersion()).isEqualTo(ClassFile.JAVA_11_VERSION);
+        }
     }
 
     @Test
