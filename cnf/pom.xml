@@ -90,7 +90,6 @@
     <!-- that of Netty's BOM -->
     <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
     <night-config.version>3.8.3</night-config.version>
-    <asm.version>9.11.1</asm.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
@@ -108,7 +107,7 @@
     <jackson-core.version>2.23.1</jackson-core.version>
     <re2j.version>1.9</re2j.version>
     <jackson.version>2.23.1</jackson.version>
-    <acme4j.version>4.0.0</acme4j.version>
+    <acme4j.version>5.1.0</acme4j.version>
     <spotbugs-annotations.version>4.10.5</spotbugs-annotations.version>
     <jose4j.version>0.9.7</jose4j.version>
     <nimbus.oidc.version>11.39.1</nimbus.oidc.version>
@@ -117,14 +116,13 @@
     <tahu.version>1.0.21</tahu.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jetbrains-annotations.version>26.1.0</jetbrains-annotations.version>
-    <!-- 5.0 relocates the class that the bridge replaces -->
+    <!-- 5.0 relocates its implementation: the class that the bridge replaces, and the OAuth class that it names -->
     <pulsar.version>4.2.4</pulsar.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <!-- 4.0 requires TLS by default, so it would reject the URLs of existing configurations -->
-    <mariadb.version>3.5.11</mariadb.version>
+    <mariadb.version>4.0.0</mariadb.version>
     <unboundid.version>7.0.7</unboundid.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <marked.version>18.1.3</marked.version>
@@ -344,6 +342,25 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.7.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>java</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>${maven.compiler.release}</version>
+                  <message>This is Java ${java.version}; the build requires JDK ${maven.compiler.release} or later. Install one and set JAVA_HOME.</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
