@@ -46,7 +46,7 @@ public final class GivingUp {
     }
 
     private static String refusal(BrokerState state, Collection<Long> nodes) {
-        if (state.level() < BrokerState.KEEPS_INBOXES) {
+        if (!state.isClustered()) {
             return "sessions are not replicated: this node is not in a Raft cluster";
         }
         List<Long> up =

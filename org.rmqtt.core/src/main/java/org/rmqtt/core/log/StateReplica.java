@@ -365,6 +365,11 @@ public final class StateReplica implements StateMachine, StateLog {
         return state.level();
     }
 
+    /** See {@link BrokerState#isClustered}. It is false again while an emptied state replays the start of its log. Any thread. */
+    public boolean isClustered() {
+        return state.isClustered();
+    }
+
     @Override
     public Map<Long, String> zones() {
         return state.zones().labels();

@@ -284,6 +284,11 @@ public final class BrokerState {
         return data.level;
     }
 
+    /** Whether this is the state of a cluster that replicates sessions. A standalone state stays at the first level. */
+    public boolean isClustered() {
+        return inboxes.apply();
+    }
+
     /** The level that every node that is up knows, beyond the present one, or 0. */
     public int nextLevel() {
         return nodes.nextLevel();
