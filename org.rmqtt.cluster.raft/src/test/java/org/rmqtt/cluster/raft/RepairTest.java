@@ -165,6 +165,31 @@ class RepairTest {
         }
     }
 
+    /** The gate before the start finds no leader here, and the upgraded node completes the quorum. */
+    @Test
+    void aReleaseThatNeedsAHigherLevelStopsItsServerWhenItHasCaughtUpWithAnOlderNode() {
+        try (Cluster cluster = new Cluster(folder, 3)) {
+            cluster.ports.keySet().forEach(id -> cluster.start(id, atLevel2(0, 2)));
+            cluster.awaitLogs().get(1).commit("a");
+            cluster.awaitEqual(1);
+            List.of(1L, 2L, 3L).forEach(cluster::crash);
+
+            cluster.start(1, atLevel2(0, 2));
+            HashList replaying = atLevel2(3, 3);
+            replaying.level = 1;
+            replaying.beforeApply = () -> replaying.level = 2;
+            Member upgraded = cluster.start(3, replaying);
+
+            until("it says why", () -> upgraded.node.status().reason().contains("a rolling update needs level 3"));
+            assertThat(upgraded.node.status().state()).isEqualTo("down");
+            assertThat(upgraded.offers).doesNotContain("log");
+
+            cluster.stop(1);
+            cluster.start(1, atLevel2(3, 3));
+            cluster.awaitLogs().awaitEqual(1);
+        }
+    }
+
     /** A state at level 2 in a release that runs at these levels. */
     private static HashList atLevel2(int lowest, int highest) {
         HashList state = new HashList();

@@ -548,7 +548,7 @@ public final class ClusterNode implements AutoCloseable {
             LOG.info("Node {} is a member of cluster {}", identity.nodeId(), identity.cluster());
         } else if (current.readIndex().isCompletedExceptionally()) {
             transition(new CatchingUp(identity, server, barrier()));
-        } else if (current.readIndex().isDone() && !server.isStartingTerm()) {
+        } else if (current.readIndex().isDone() && !server.isStartingTerm() && mayUseLog(current)) {
             transition(new Serving(identity, server));
             long leader = server.leader();
             LOG.info(
@@ -564,6 +564,19 @@ public final class ClusterNode implements AutoCloseable {
                         this::server,
                         () -> ready.complete(null))));
             }
+        }
+    }
+
+    private boolean mayUseLog(CatchingUp current) throws IOException {
+        List<Long> voters = current.server().members().stream()
+                .filter(RaftNode.Peer::voting)
+                .map(RaftNode.Peer::nodeId)
+                .toList();
+        try {
+            return gate.mayUseLog(current.identity(), settings, network.network(), replica, voters);
+        } catch (IOException e) {
+            closeServer();
+            throw e;
         }
     }
 

@@ -2,6 +2,8 @@ package org.rmqtt.cluster.raft.component;
 
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.cluster.PeerNetwork;
@@ -14,7 +16,10 @@ import org.rmqtt.cluster.raft.settings.RaftSettings;
  * Asks the other nodes before the Raft server starts whether it may. That of a release that does not know the level of its
  * cluster must not: it could vote and store, but not apply. Nor must that of a disk that was removed: the leader would end it
  * again and again. One that answers too late is not waited for: then the state refuses when it meets what it does not
- * know, and the question of removal is repeated until a leader is known. Confined to the thread of {@link ClusterNode}.
+ * know, and the question of removal is repeated until a leader is known.
+ *
+ * <p>Nor may this release join nodes that serve below its lowest level, because it would raise the level under them. Confined to the thread
+ * of {@link ClusterNode}.
  */
 final class StartGate {
     private static final long ROUND = 1_000_000_000L;
@@ -29,6 +34,8 @@ final class StartGate {
     private boolean expelled;
     private boolean isUnconfirmed;
     private Greetings lastRound;
+    private Greetings levelRound;
+    private long levelRoundNanos;
 
     StartGate() {
         this(System::nanoTime);
@@ -55,6 +62,7 @@ final class StartGate {
      */
     Optional<Standing> standing(Identity own, RaftSettings settings, PeerNetwork network, Replica replica)
             throws IOException {
+        levelRound = null;
         Greetings finished = poll(own, settings, network);
         if (finished == null) {
             return Optional.empty();
@@ -68,10 +76,10 @@ final class StartGate {
                                 + answer.level() + ", but this release supports level " + replica.highestLevel()
                                 + " at most; upgrade this node");
             }
-            if (own.cluster().equals(answer.identity().cluster()) && answer.level() < replica.lowestLevel()) {
-                throw new IOException("node " + answer.identity().nodeId() + " runs an older release at state level "
-                        + answer.level() + ", and a rolling update needs level " + replica.lowestLevel()
-                        + ". Stop all nodes, upgrade them, and start them again; their data is migrated");
+            // a node that has not replayed its log yet reports too low a level, but is no leader
+            boolean isLeader = !answer.members().isEmpty();
+            if (isBelowLowestLevel(own, answer, replica) && (isLeader || answer.level() <= replica.level())) {
+                throw levelTooLow(answer, replica);
             }
         }
         lastRound = finished;
@@ -83,6 +91,54 @@ final class StartGate {
         expelled = standing == Standing.REMOVED;
         isUnconfirmed = standing == Standing.UNKNOWN;
         return Optional.of(standing);
+    }
+
+    /**
+     * Whether a node that has caught up may use the log. If the state is below the lowest level, the core is going to raise it. A quorum
+     * must then have answered, and no node may serve at the state's level. One that reports a higher level is about to raise it too, as when
+     * the previous release and this one found a cluster together.
+     *
+     * @param voters the node ids of the voting members
+     * @throws IOException if the server must stop
+     */
+    boolean mayUseLog(Identity own, RaftSettings settings, PeerNetwork network, Replica replica, List<Long> voters)
+            throws IOException {
+        if (replica.level() >= replica.lowestLevel()) {
+            return true;
+        }
+        if (levelRound == null) {
+            levelRoundNanos = nanoTime.getAsLong();
+            levelRound = Greetings.ask(own, settings, network, FIRST_ANSWER);
+        }
+        boolean isOpen = levelRound.isOpen();
+        Map<Long, Greeting> answers = levelRound.answers();
+        for (Greeting answer : answers.values()) {
+            if (isBelowLowestLevel(own, answer, replica) && answer.level() <= replica.level()) {
+                throw levelTooLow(answer, replica);
+            }
+        }
+        long answered = voters.stream()
+                .filter(node -> node == own.nodeId() || answers.containsKey(node))
+                .count();
+        boolean hasQuorum = answered > voters.size() / 2;
+        if (isOpen && (!hasQuorum || nanoTime.getAsLong() - levelRoundNanos < ROUND)) {
+            return false;
+        }
+        levelRound = null;
+        return hasQuorum;
+    }
+
+    /** A node of this release never reports such a level. No answer counts once this node's own state has the lowest level. */
+    private static boolean isBelowLowestLevel(Identity own, Greeting answer, Replica replica) {
+        return own.cluster().equals(answer.identity().cluster())
+                && Math.max(answer.level(), replica.level()) < replica.lowestLevel();
+    }
+
+    private static IOException levelTooLow(Greeting answer, Replica replica) {
+        return new IOException("node " + answer.identity().nodeId() + " runs an older release at state level "
+                + answer.level() + ", and a rolling update needs level " + replica.lowestLevel()
+                + ". Stop all nodes, upgrade them, and start them again; their data is migrated. Or run the previous"
+                + " release on all nodes, including this one, and run rmqttd cluster finalize before you upgrade");
     }
 
     /** Whether a server that started without an answer has turned out to be removed. Asks until the node knows a leader. */

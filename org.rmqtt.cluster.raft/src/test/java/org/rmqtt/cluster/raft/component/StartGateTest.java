@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft.component;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -13,6 +14,8 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.cluster.NotListedException;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.StateMachine;
@@ -117,6 +120,65 @@ class StartGateTest {
         assertThat(standingAt(0)).isEmpty();
         answerWithCommit(77);
         assertThat(standingAt(1)).isPresent();
+    }
+
+    private static Replica replicaAt(int level) {
+        Map<String, Object> results = Map.of("level", level, "lowestLevel", 8, "highestLevel", 8);
+        return new Replica((StateMachine) Proxy.newProxyInstance(
+                StateMachine.class.getClassLoader(),
+                new Class<?>[] {StateMachine.class},
+                (proxy, method, args) -> results.getOrDefault(method.getName(), "")));
+    }
+
+    /** Node 2 answers with a level, and node 3 is down. */
+    private PeerNetwork reporting(int level, boolean isLeader) {
+        Identity other = Identity.fresh(2).in(member.cluster(), Map.of());
+        List<String> members = isLeader ? List.of(member.peerId(), other.peerId()) : List.of();
+        byte[] answer = new Greeting(other, "", level, members, OptionalLong.empty()).toBytes();
+        return (PeerNetwork) Proxy.newProxyInstance(
+                PeerNetwork.class.getClassLoader(),
+                new Class<?>[] {PeerNetwork.class},
+                (proxy, method, args) -> args[0].equals(2L)
+                        ? CompletableFuture.completedFuture(answer)
+                        : CompletableFuture.failedFuture(new IOException("connection refused")));
+    }
+
+    /** The previous release reports level 3 until it has replayed its log, and while it founds a cluster. */
+    @ParameterizedTest
+    @CsvSource({"1, 3, false", "1, 7, false", "1, 8, true", "7, 8, false", "8, 3, false", "8, 7, true"})
+    void theServerStartsBesideANodeThatMayReachTheLowestLevel(int own, int reported, boolean isLeader)
+            throws IOException {
+        assertThat(new StartGate().standing(member, SETTINGS, reporting(reported, isLeader), replicaAt(own)))
+                .isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, true", "1, 7, true", "7, 7, false", "7, 3, false"})
+    void theServerDoesNotStartBesideANodeThatServesBelowIt(int own, int reported, boolean isLeader) {
+        assertThatThrownBy(
+                        () -> new StartGate().standing(member, SETTINGS, reporting(reported, isLeader), replicaAt(own)))
+                .hasMessageContainingAll(
+                        "node 2 runs an older release at state level " + reported, "Stop all", "finalize");
+    }
+
+    private boolean mayUseLog(int own, PeerNetwork network) throws IOException {
+        return timedGate.mayUseLog(member, SETTINGS, network, replicaAt(own), List.of(1L, 2L, 3L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3", "1, 8", "2, 3", "7, 8", "8, 3"})
+    void theLogIsUsedIfNoNodeServesBelowTheLowestLevel(int own, int reported) throws IOException {
+        assertThat(mayUseLog(own, reporting(reported, true))).isTrue();
+    }
+
+    @Test
+    void anOldLevelIsNotRaisedBeforeAQuorumHasAnswered() throws IOException {
+        PeerNetwork blocked = network(Map.of(2L, new IOException("timeout"), 3L, new IOException("timeout")));
+        assertThat(mayUseLog(8, blocked)).isTrue();
+        assertThat(mayUseLog(7, blocked)).isFalse();
+
+        assertThatThrownBy(() -> mayUseLog(7, reporting(7, false)))
+                .hasMessageContaining("a rolling update needs level 8");
     }
 
     @Test
