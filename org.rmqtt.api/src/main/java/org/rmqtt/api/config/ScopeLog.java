@@ -31,7 +31,12 @@ public interface ScopeLog {
     /** As {@link SettingsLog#isAvailable}. */
     boolean isAvailable();
 
-    /** Whether the node is a member of a Raft cluster whose data format level has no cluster configuration. */
+    /**
+     * Always false.
+     *
+     * @deprecated every cluster that serves clients has a cluster configuration
+     */
+    @Deprecated
     boolean isUnsupported();
 
     /** What this node has applied so far. */

@@ -38,10 +38,15 @@ public interface SettingsLog {
         }
     }
 
-    /** Whether the node is a member of a Raft cluster whose nodes all support the log. */
+    /** Whether the node is a member of a Raft cluster. */
     boolean isAvailable();
 
-    /** Whether the node is a member of a Raft cluster whose level is too low for the log, as during a rolling update. */
+    /**
+     * Always false.
+     *
+     * @deprecated every cluster that serves clients has a cluster configuration
+     */
+    @Deprecated
     default boolean isUnsupported() {
         return false;
     }

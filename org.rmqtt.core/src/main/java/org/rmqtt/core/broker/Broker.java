@@ -190,7 +190,6 @@ public final class Broker implements AutoCloseable {
         node.standalone().persistWith(keptClients);
         env.findSessionsWith(keptClients::hasClients);
         cluster.finalizer().waitForPeersWith(broadcast::finalizationObstacle);
-        env.keepOffsetIf(cluster.finalizer()::allowsClockOffset);
         cluster.startAlone();
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
@@ -358,6 +357,7 @@ public final class Broker implements AutoCloseable {
     /** Everything that was persisted has been recovered: starts what needs that. */
     public void begin() {
         hasBegun = true;
+        cluster.finalizer().begin();
         broadcast.begin();
         feeds.begin();
     }

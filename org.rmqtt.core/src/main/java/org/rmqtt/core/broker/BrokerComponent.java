@@ -212,7 +212,7 @@ public final class BrokerComponent {
         clockFile = new ClockFile(dataDir, clock);
         levelWriter = clock.newExecutor("rmqtt-level", 1);
         LevelFile level = new LevelFile(dataDir, levelWriter, clock.systemMillis());
-        if (level.hasClockOffset()) {
+        if (level.isClockFileValid()) {
             clockFile.read().ifPresent(clock::restore);
         }
         broker = new Broker(clock, config.id(), loops, indexes.latest());

@@ -30,7 +30,6 @@ final class ClockCheckpoints {
 
     /** Once a second. */
     synchronized void tick() {
-        clock.tick();
         ClockCheckpoint now = clock.checkpoint();
         if (now.offsetMillis() != last.offsetMillis()
                 || Math.abs(now.systemMillis() - last.systemMillis()) >= INTERVAL_MILLIS) {

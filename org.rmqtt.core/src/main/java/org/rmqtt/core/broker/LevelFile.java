@@ -36,12 +36,7 @@ final class LevelFile implements LevelStore {
 
     /** Reads the file, or creates it in the background. {@code writer} has one thread. */
     LevelFile(Path dataDir, Executor writer, long nowMillis) {
-        this(dataDir, writer, nowMillis, BrokerState.LEVEL);
-    }
-
-    /** The same without a launcher: the caller knows which level a missing file stands for. */
-    LevelFile(Path dataDir, Executor writer, long nowMillis, int levelWithoutFile) {
-        this.level = levelWithoutFile;
+        this.level = BrokerState.LEVEL;
         this.file = dataDir.resolve("level");
         this.writer = writer;
         this.sinceMillis = nowMillis;
@@ -65,9 +60,7 @@ final class LevelFile implements LevelStore {
         try (InputStream in = Files.newInputStream(file)) {
             properties.load(in);
         }
-        level = Math.max(
-                BrokerState.ROLLBACK_LEVEL,
-                Integer.parseInt(properties.getProperty("level", "").strip()));
+        level = Integer.parseInt(properties.getProperty("level", "").strip());
         sinceMillis = Long.parseLong(properties.getProperty("since", "").strip());
         if (properties.containsKey("delay")) {
             countdown = new Countdown(
@@ -79,6 +72,11 @@ final class LevelFile implements LevelStore {
     @Override
     public int level() {
         return level;
+    }
+
+    /** Whether the file {@code clock} is current. A release that ran on data of a lower level may have left an outdated one. */
+    boolean isClockFileValid() {
+        return level >= BrokerState.HAS_CLOCK_OFFSET;
     }
 
     @Override

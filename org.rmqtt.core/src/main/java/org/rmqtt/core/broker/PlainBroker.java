@@ -26,7 +26,6 @@ import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.plugin.EventsHolder;
 import org.rmqtt.core.plugin.HooksHolder;
 import org.rmqtt.core.plugin.LoopWatchdog;
-import org.rmqtt.state.BrokerState;
 
 /** The core without the framework, for a program that has the broker as a library. */
 public final class PlainBroker implements AutoCloseable {
@@ -93,15 +92,12 @@ public final class PlainBroker implements AutoCloseable {
      * uses the clock. Nothing is written before {@link #begin}, when the storage has created and locked its directory.
      */
     public void restoreClock(Path directory) {
-        String[] files = directory.toFile().list();
-        // earlier releases wrote no level file
-        int levelWithoutFile = files == null || files.length == 0 ? BrokerState.LEVEL : BrokerState.ROLLBACK_LEVEL;
         clockFile = new ClockFile(directory, clock);
         Executor writer = task -> {
             var unused = begun.thenRunAsync(task, clockFile.writer());
         };
-        levelFile = new LevelFile(directory, writer, clock.systemMillis(), levelWithoutFile);
-        if (RUNNING.isEmpty() && levelFile.hasClockOffset()) {
+        levelFile = new LevelFile(directory, writer, clock.systemMillis());
+        if (RUNNING.isEmpty() && levelFile.isClockFileValid()) {
             clockFile.read().ifPresent(clock::restore);
         }
         RUNNING.add(this);
@@ -112,9 +108,11 @@ public final class PlainBroker implements AutoCloseable {
         RUNNING.add(this);
         if (clockFile != null) {
             begun.complete(null);
+            // first, because raising the level makes the file count
+            broker.persistClockTo(clockFile::persist);
             broker.cluster().finalizer().setDelay(ConfigValues.parseDuration(Finalizer.DEFAULT_DELAY));
             broker.cluster().finalizer().start(levelFile);
-            broker.persistClockTo(clockFile::persist);
+            broker.cluster().finalizer().begin();
         }
         broker.feeds().begin();
         return broker.gate();

@@ -39,8 +39,6 @@ record ClusterReport(
             return zone.name().isEmpty()
                     ? ZoneReport.NONE
                     : new ZoneReport(List.of(), "this node is not a member of a Raft cluster");
-        } else if (zone.awaitsFinalization()) {
-            return new ZoneReport(List.of(), NodeZone.NOT_FINALIZED);
         }
         return ZoneRisks.of(shared, state.logStatus().map(LogStatus::members).orElse(List.of()), replicas.policy())
                 .report();

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The leader finalizes when every member is up, supports the level and has no time left. An operator skips only the wait.
  * </ol>
  *
- * Nothing of this is in the shared state, which the previous release must still read. Thread-safe.
+ * Nothing of this is in the shared state, which the previous release must still read. Data below {@link BrokerState#ROLLBACK_LEVEL} gets no
+ * countdown: it is raised to that level when the node begins to serve. Thread-safe.
  */
 public final class Finalizer implements AlarmSource {
     /** The default of {@code node.finalize_after}. */
@@ -46,6 +47,8 @@ public final class Finalizer implements AlarmSource {
 
     /** A restart repeats about this much of the countdown. */
     private static final long PERSIST_MILLIS = 10_000;
+
+    private static final long RAISE_MILLIS = 2000;
 
     private static final Condition NOTICE = new Condition(
             AlarmKind.UPDATE,
@@ -66,6 +69,8 @@ public final class Finalizer implements AlarmSource {
     private final AtomicBoolean isBusy = new AtomicBoolean();
     private final AtomicBoolean isTicking = new AtomicBoolean();
     private volatile boolean isAnnounced;
+    private volatile boolean hasBegun;
+    private volatile int rollbackLevel = BrokerState.ROLLBACK_LEVEL;
 
     /** Written under the lock of this object. */
     private volatile Countdown countdown = Countdown.NOT_STARTED;
@@ -105,15 +110,43 @@ public final class Finalizer implements AlarmSource {
     }
 
     /** Called once, after {@link #setDelay} and before the node joins a cluster. */
-    public synchronized void start(LevelStore newStore) {
+    public void start(LevelStore newStore) {
+        start(newStore, BrokerState.ROLLBACK_LEVEL);
+    }
+
+    /** The same with another rollback level, so that tests have a level to finalize from. */
+    public synchronized void start(LevelStore newStore, int newRollbackLevel) {
         store = newStore;
+        rollbackLevel = newRollbackLevel;
         continueFrom(store.countdown());
         tickLater();
     }
 
+    /**
+     * The node is about to admit clients. A standalone node raises old data now, and waits briefly for the disk. A node that waits for
+     * its cluster leaves the level alone, because the earlier release may have to run again.
+     */
+    public void begin() {
+        hasBegun = true;
+        if (store.level() < rollbackLevel && isStandalone()) {
+            env.await(raiseOldData().toCompletableFuture(), RAISE_MILLIS);
+        }
+    }
+
+    private CompletionStage<Void> raiseOldData() {
+        int old = store.level();
+        return store.persist(rollbackLevel)
+                .thenRun(() -> LOG.info("Raised the data from level {} to level {}", old, rollbackLevel));
+    }
+
+    /** The lowest level at which this node serves clients. */
+    int rollbackLevel() {
+        return rollbackLevel;
+    }
+
     private synchronized void continueFrom(Countdown before) {
         countdown = before.withDelay(delay.toMillis());
-        if (store.level() < BrokerState.LEVEL) {
+        if (store.level() >= rollbackLevel && store.level() < BrokerState.LEVEL) {
             LOG.info(
                     "The update can be rolled back until it is finalized, after {} more seconds of uptime at the"
                             + " earliest (node.finalize_after); see rmqttd cluster status",
@@ -141,9 +174,14 @@ public final class Finalizer implements AlarmSource {
     private void tick() {
         isTicking.set(false);
         tickLater();
-        UpdateView view = view();
-        long left = view.finalizesInMillis();
-        boolean isRunning = left >= 0 && view.level() >= BrokerState.ROLLBACK_LEVEL;
+        if (store.level() < rollbackLevel) {
+            if (hasBegun && isStandalone()) {
+                inBackground(this::raiseOldData);
+            }
+            return;
+        }
+        long left = view().finalizesInMillis();
+        boolean isRunning = left >= 0;
         announce(isRunning && left <= Countdown.NOTICE_MILLIS);
         if (left == 0 && isStandalone()) {
             inBackground(this::raise);
@@ -178,7 +216,7 @@ public final class Finalizer implements AlarmSource {
         // a new node learns only from its cluster that an update is not finalized
         tickLater();
         int level = replica.level();
-        int toStore = Math.max(level, BrokerState.ROLLBACK_LEVEL);
+        int toStore = Math.max(level, rollbackLevel);
         if (store.level() != toStore) {
             inBackground(() -> store.persist(toStore));
         }
@@ -221,11 +259,6 @@ public final class Finalizer implements AlarmSource {
         return membership.get() instanceof Membership.Member ? replica.level() : storedLevel();
     }
 
-    /** Whether timestamps may differ from the system clock for good. */
-    public boolean allowsClockOffset() {
-        return level() >= BrokerState.HAS_CLOCK_OFFSET;
-    }
-
     /** The status; it may wait for the applier, so it is not for a loop. */
     UpdateView view() {
         boolean isMember = membership.get() instanceof Membership.Member;
@@ -241,11 +274,7 @@ public final class Finalizer implements AlarmSource {
             return view(level, -1, "this node is not a member of its cluster now");
         }
         String obstacle = replica.with(state -> obstacle(state, members));
-        if (!obstacle.isEmpty()) {
-            return view(level, -1, obstacle);
-        }
-        // an update from a release without rollback support cannot be rolled back anyway
-        return view(level, level < BrokerState.ROLLBACK_LEVEL ? 0 : millisLeft(members), "");
+        return view(level, obstacle.isEmpty() ? millisLeft(members) : -1, obstacle);
     }
 
     private static UpdateView view(int level, long finalizesInMillis, String obstacle) {

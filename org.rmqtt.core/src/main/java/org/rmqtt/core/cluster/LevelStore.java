@@ -32,11 +32,6 @@ public interface LevelStore {
     /** The level that was persisted last. */
     int level();
 
-    /** Whether a stored checkpoint of the clock is valid. At a lower level, an earlier release may have run since. */
-    default boolean hasClockOffset() {
-        return level() >= BrokerState.HAS_CLOCK_OFFSET;
-    }
-
     /** The countdown that the current build has persisted last. */
     Countdown countdown();
 

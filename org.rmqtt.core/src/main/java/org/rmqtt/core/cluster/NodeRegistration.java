@@ -16,7 +16,7 @@ import org.rmqtt.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives this node a new incarnation in the cluster, and raises a new or upgraded cluster to the current level. Confined to the cluster's thread. */
+/** Gives this node a new incarnation in the cluster, and first raises a new or old state to a level at which it serves. Confined to the cluster's thread. */
 final class NodeRegistration {
     private static final Logger LOG = LoggerFactory.getLogger(LocalNode.LOGGER);
     private static final long REPLY_MILLIS = 10_000;
@@ -74,11 +74,11 @@ final class NodeRegistration {
     }
 
     private CompletableFuture<Optional<NodeRef>> register(long instance) {
-        if (replica.level() >= BrokerState.KEEPS_INBOXES) {
+        if (replica.level() >= finalizer.rollbackLevel()) {
             return ifRegistered(nodeUp(instance), self -> announceStore(self, instance));
         }
-        // left over from before the upgrade: the log plug-in does not start while a node of such a release answers
-        for (NodeRef old : replica.with(state -> state.nodesBelow(BrokerState.KEEPS_INBOXES))) {
+        // left over from before the upgrade: the plug-in offers no log while a node serves at the state's level
+        for (NodeRef old : replica.with(state -> state.nodesBelow(finalizer.rollbackLevel()))) {
             replica.submit(new Command.NodeDown(old, env.currentTimeMillis()), ReplyHandler.NONE);
         }
         return ifRegistered(ifRegistered(nodeUp(instance), this::raiseLevel), self -> announceStore(self, instance));
@@ -103,12 +103,12 @@ final class NodeRegistration {
 
     private CompletableFuture<Optional<NodeRef>> raiseLevel(NodeRef self) {
         // a new cluster does not finalize the update of the node that founds it
-        int limit = replica.level() == BrokerState.FIRST_LEVEL ? finalizer.storedLevel() : BrokerState.LEVEL;
-        int level = Math.max(BrokerState.KEEPS_INBOXES, Math.min(limit, replica.with(BrokerState::commonLevel)));
+        int limit = Math.min(finalizer.storedLevel(), replica.with(BrokerState::commonLevel));
+        int level = Math.max(finalizer.rollbackLevel(), limit);
         return operations
                 .ask(replica, new Command.SetLevel(level), REPLY_MILLIS)
                 .thenApply(reply -> {
-                    if (replica.level() >= BrokerState.KEEPS_INBOXES) {
+                    if (replica.level() >= finalizer.rollbackLevel()) {
                         return Optional.of(self);
                     }
                     LOG.warn(

@@ -14,7 +14,6 @@ import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.node.Operations;
-import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
 
@@ -40,12 +39,13 @@ public final class ReplicatedScopes implements ScopeLog {
 
     @Override
     public boolean isAvailable() {
-        return isMember.getAsBoolean() && replica.level() >= BrokerState.SHARES_SETTINGS;
+        return isMember.getAsBoolean() && replica.isClustered();
     }
 
     @Override
+    @Deprecated
     public boolean isUnsupported() {
-        return isMember.getAsBoolean() && replica.level() < BrokerState.SHARES_SETTINGS;
+        return false;
     }
 
     @Override

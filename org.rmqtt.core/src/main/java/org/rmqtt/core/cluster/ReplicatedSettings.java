@@ -10,7 +10,6 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.node.MembershipView;
 import org.rmqtt.core.node.Operations;
-import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
 
@@ -33,12 +32,7 @@ public final class ReplicatedSettings implements SettingsLog {
 
     @Override
     public boolean isAvailable() {
-        return membership.isMember() && replica.level() >= BrokerState.SHARES_SETTINGS;
-    }
-
-    @Override
-    public boolean isUnsupported() {
-        return membership.isMember() && replica.level() < BrokerState.SHARES_SETTINGS;
+        return membership.isMember() && replica.isClustered();
     }
 
     @Override

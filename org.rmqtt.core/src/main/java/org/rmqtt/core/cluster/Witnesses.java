@@ -55,7 +55,6 @@ final class Witnesses {
         return WitnessProto.newBuilder()
                 .setWallMillis(clock.currentTimeMillis())
                 .setClusterMillis(clock.agreedMillis())
-                .setClockOffset(clock.temporaryOffsetMillis())
                 .setHasSessions(clock.hasSessions())
                 .setStore(known.store())
                 .setStoreVersion(known.version())
@@ -66,19 +65,13 @@ final class Witnesses {
     /** Adds this node's clock and storage to a heartbeat; the cluster's thread. */
     void describe(HeartbeatProto.Builder heartbeat) {
         StorageIdentity.Version own = storage.advance();
-        heartbeat
-                .setWallMillis(clock.currentTimeMillis())
-                .setClockOffset(clock.temporaryOffsetMillis())
-                .setStore(own.store())
-                .setStoreVersion(own.version());
+        heartbeat.setWallMillis(clock.currentTimeMillis()).setStore(own.store()).setStoreVersion(own.version());
     }
 
     /** A heartbeat has come; any thread. */
     void onHeartbeat(long node, HeartbeatProto heartbeat) {
         PeerNetwork current = network;
-        if (heartbeat.getWallMillis() != 0
-                && !clock.confirm(node, heartbeat.getWallMillis(), heartbeat.getClockOffset())
-                && current != null) {
+        if (heartbeat.getWallMillis() != 0 && !clock.confirm(node, heartbeat.getWallMillis()) && current != null) {
             measureOnce(current, node);
         }
         storage.witness(node, new StorageIdentity.Version(heartbeat.getStore(), heartbeat.getStoreVersion()));
@@ -141,11 +134,10 @@ final class Witnesses {
     /** Earlier releases send their system clock as {@code wall_millis}, so {@code cluster_millis} has precedence. */
     private void observe(long node, WitnessProto witness) {
         if (witness.getClusterMillis() != 0) {
-            long offset = witness.getClusterMillis() - witness.getWallMillis() + witness.getClockOffset();
-            clock.observe(node, witness.getClusterMillis(), offset, Rank.SYNCHRONIZED);
+            clock.observe(node, witness.getClusterMillis(), Rank.SYNCHRONIZED);
         } else {
             Rank rank = witness.getHasSessions() ? Rank.STARTING_WITH_SESSIONS : Rank.STARTING;
-            clock.observe(node, witness.getWallMillis(), witness.getClockOffset(), rank);
+            clock.observe(node, witness.getWallMillis(), rank);
         }
     }
 

@@ -17,10 +17,7 @@ import org.rmqtt.api.time.SteadyClock;
  * An environment whose time is the broker's: a {@link SteadyClock}, which this class sets when it differs from the other nodes'.
  *
  * <p>A starting node adopts the time of a synchronized one. If all are starting, they use the earliest of their times, so that one wrong
- * clock expires nothing. Synchronized nodes follow their median, which corrects drift and a paused virtual machine.
- *
- * <p>Earlier releases compare stored timestamps with the system clock. While the data can be rolled back to them, the time therefore returns
- * to the median of the nodes' system clocks after a step. Thread-safe.
+ * clock expires nothing. Synchronized nodes follow their median, which corrects drift and a paused virtual machine. Thread-safe.
  */
 public final class ClusterClock implements Environment {
     private static final long TOLERANCE_MILLIS = 1000;
@@ -37,8 +34,6 @@ public final class ClusterClock implements Environment {
     private final Environment base;
     private final SteadyClock clock;
     private volatile BooleanSupplier hasSessions = () -> false;
-
-    private volatile BooleanSupplier keepsOffset = () -> true;
 
     /** Monotonic, as are the times below. */
     private volatile long firstHeard = NONE;
@@ -61,8 +56,8 @@ public final class ClusterClock implements Environment {
         SYNCHRONIZED
     }
 
-    /** Another node's time and its system clock, each minus the monotonic clock, and when they were heard. */
-    private record Peer(long offset, long system, Rank rank, long heard) {}
+    /** Another node's time minus the monotonic clock, and when it was heard. */
+    private record Peer(long offset, Rank rank, long heard) {}
 
     /** With a clock of its own, which starts at the system clock of {@code base}. */
     public ClusterClock(Environment base) {
@@ -93,37 +88,6 @@ public final class ClusterClock implements Environment {
                 return new ClockCheckpoint(system, offset);
             }
         }
-    }
-
-    /** Sets what tells whether the level of the data allows a lasting offset. */
-    public void keepOffsetIf(BooleanSupplier test) {
-        keepsOffset = test;
-    }
-
-    /** The offset from the system clock, or 0 if it may last. */
-    public long temporaryOffsetMillis() {
-        return keepsOffset.getAsBoolean() ? 0 : clock.offsetMillis();
-    }
-
-    /** Once a second. */
-    public synchronized void tick() {
-        if (firstHeard == NONE || isSynchronized()) {
-            long own = currentTimeMillis() - monotonicMillis();
-            advance(allowed(own) - own);
-        }
-    }
-
-    /** The nearest time that the level allows. Silent nodes count with their last clock, and one of two nodes is no majority. */
-    private long allowed(long time) {
-        if (keepsOffset.getAsBoolean()) {
-            return time;
-        }
-        long[] sorted = LongStream.concat(
-                        LongStream.of(base.currentTimeMillis() - monotonicMillis()),
-                        peers.values().stream().mapToLong(Peer::system))
-                .sorted()
-                .toArray();
-        return Math.max(sorted[(sorted.length - 1) / 2], Math.min(time, sorted[sorted.length / 2]));
     }
 
     /** This node serves the clients of a broadcast cluster, so starting nodes adopt its time. */
@@ -166,30 +130,29 @@ public final class ClusterClock implements Environment {
     /**
      * A heartbeat with a node's time has arrived. It may have been delayed, so it can only confirm the last measurement.
      *
-     * @param itsOffset the node's {@link #temporaryOffsetMillis}
      * @return false if the node's clock must be measured
      */
-    public synchronized boolean confirm(long node, long itsMillis, long itsOffset) {
+    public synchronized boolean confirm(long node, long itsMillis) {
         Peer peer = peers.get(node);
         boolean isMeasured = peer != null && peer.rank() == Rank.SYNCHRONIZED;
         long expected = isMeasured ? monotonicMillis() + peer.offset() : currentTimeMillis();
         boolean agrees = Math.abs(itsMillis - expected) <= TOLERANCE_MILLIS / 2;
         if (agrees) {
             Rank known = peer == null ? Rank.STARTING : peer.rank();
-            observe(node, expected, itsOffset, isSynchronized() ? Rank.SYNCHRONIZED : known);
+            observe(node, expected, isSynchronized() ? Rank.SYNCHRONIZED : known);
         }
         return agrees;
     }
 
     /** Another node's time has been measured; 0 if it has not responded. */
-    public synchronized void observe(long node, long itsMillis, long itsOffset, Rank rank) {
+    public synchronized void observe(long node, long itsMillis, Rank rank) {
         if (itsMillis == 0) {
             return;
         }
         long now = monotonicMillis();
         long own = currentTimeMillis() - now;
         firstHeard = firstHeard == NONE ? now : firstHeard;
-        peers.put(node, new Peer(itsMillis - now, itsMillis - itsOffset - now, rank, now));
+        peers.put(node, new Peer(itsMillis - now, rank, now));
         peers.values().removeIf(peer -> now - peer.heard() > FORGET_MILLIS);
         if (hasAdopted || isSynchronized()) {
             followMedian(own, now);
@@ -222,7 +185,7 @@ public final class ClusterClock implements Environment {
                 .filter(peer -> peer.rank() == Rank.SYNCHRONIZED && now - peer.heard() <= FRESH_MILLIS)
                 .mapToLong(Peer::offset);
         long[] sorted = LongStream.concat(LongStream.of(own), votes).sorted().toArray();
-        long deviation = allowed(sorted[(sorted.length - 1) / 2]) - own;
+        long deviation = sorted[(sorted.length - 1) / 2] - own;
         if (Math.abs(deviation) <= TOLERANCE_MILLIS) {
             deviatingSince = NONE;
         } else if (deviatingSince == NONE) {

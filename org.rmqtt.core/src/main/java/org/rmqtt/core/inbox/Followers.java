@@ -11,11 +11,8 @@ public interface Followers {
     /** This node has synced more. */
     void synced();
 
-    /** Whether all nodes understand checkpoints. */
+    /** Whether this node is still the primary, which alone writes checkpoints. */
     boolean mayCheckpoint();
-
-    /** Whether other nodes retain the backlog of a session that ends, so that its shared messages can be passed on. */
-    boolean mayCheckpointShared();
 
     /** Whether every replica has synced the record of an entry of the backlog. */
     boolean isBackfilled(long record);

@@ -53,8 +53,6 @@ public final class Inbox {
     /** No later entry has come by a shared subscription. */
     private long sharedUpTo;
 
-    private boolean isCheckpointWithheld;
-
     // null until they are needed
     private DuplicateFilter duplicates;
     private ReceivedPublishes received;
@@ -348,12 +346,6 @@ public final class Inbox {
         sharedUpTo = Math.max(sharedUpTo, record);
     }
 
-    /** The level of the cluster has risen, and may allow a checkpoint that it did not. */
-    public void levelRaised() {
-        tailBytes = isCheckpointWithheld ? Math.max(tailBytes, checkpointInterval()) : tailBytes;
-        checkpointIfDue();
-    }
-
     /** Begins a checkpoint if the queue has grown enough since the last one. */
     public void checkpointIfDue() {
         if (log != null && tailBytes >= checkpointInterval() && log.mayCheckpoint()) {
@@ -364,9 +356,7 @@ public final class Inbox {
     /** Starts the next interval; returns whether a checkpoint may cover all entries. */
     boolean beginCheckpoint() {
         tailBytes = 0;
-        long first = log.records().firstEntry();
-        isCheckpointWithheld = first <= sharedUpTo && !log.mayCheckpointShared();
-        return log.mayCheckpoint() && first > excludedUpTo && !isCheckpointWithheld;
+        return log.mayCheckpoint() && log.records().firstEntry() > excludedUpTo;
     }
 
     KeptCheckpointProto.Builder summary() {
@@ -374,7 +364,7 @@ public final class Inbox {
                 .setOrder(order)
                 .setPacketId(lastPacketId)
                 .setAverageBytes(averageBytes)
-                .setSharedUpTo(log.mayCheckpointShared() ? sharedUpTo : 0)
+                .setSharedUpTo(sharedUpTo)
                 .setSentBound(log.sentBound());
     }
 

@@ -138,10 +138,6 @@ public final class InboxLog implements LoopJournal.Syncable {
         return followers != null && followers.mayCheckpoint();
     }
 
-    boolean mayCheckpointShared() {
-        return followers != null && followers.mayCheckpointShared();
-    }
-
     /** Whether no replica lacks the record of an entry; otherwise an action runs when that may have changed. */
     boolean isBackfilled(long record, Runnable otherwise) {
         boolean isBackfilled = record > backlogUpTo || followers == null || followers.isBackfilled(record);

@@ -387,7 +387,7 @@ public final class StateReplica implements StateMachine, StateLog {
 
     @Override
     public int lowestLevel() {
-        return BrokerState.KEEPS_INBOXES;
+        return BrokerState.ROLLBACK_LEVEL;
     }
 
     // ---- the core calls

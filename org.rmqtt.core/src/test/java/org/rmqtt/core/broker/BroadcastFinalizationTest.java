@@ -24,7 +24,7 @@ class BroadcastFinalizationTest {
         try (TestMesh mesh = new TestMesh(2)) {
             Finalizer finalizer = mesh.brokers.broker(1).cluster().finalizer();
             finalizer.setDelay(Duration.ofDays(1));
-            finalizer.start(new LevelFile(data, Runnable::run, 1));
+            finalizer.start(new LevelFile(data, Runnable::run, 1), 7);
 
             mesh.kill(2);
             until("node 2 is down", () -> obstacle(finalizer).equals("node 2 is down"));

@@ -21,4 +21,15 @@ class LevelFileTest {
         assertThat(new LevelFile(data, Runnable::run, 3).countdown()).isEqualTo(new Countdown(60, 40));
         assertThat(data.resolve("level")).content().startsWith("level=6\nsince=1\n");
     }
+
+    @Test
+    void theClockFileCountsFromLevel8(@TempDir Path data) throws IOException {
+        Files.writeString(data.resolve("level"), "level=7\nsince=1\n");
+        LevelFile file = new LevelFile(data, Runnable::run, 2);
+        assertThat(file.isClockFileValid()).isFalse();
+
+        assertThat(file.persist(8)).isCompleted();
+
+        assertThat(new LevelFile(data, Runnable::run, 3).isClockFileValid()).isTrue();
+    }
 }

@@ -40,7 +40,7 @@ class ClusterClockTest {
     private void beat(long... errors) {
         now += 1000;
         for (int i = 0; i < errors.length; i++) {
-            clock.observe(2 + i, now + errors[i], 0, Rank.SYNCHRONIZED);
+            clock.observe(2 + i, now + errors[i], Rank.SYNCHRONIZED);
         }
     }
 
@@ -110,7 +110,7 @@ class ClusterClockTest {
 
         beat(0);
         assertThat(error()).isZero();
-        clock.observe(3, now - 2 * HOUR, 0, Rank.STARTING_WITH_SESSIONS);
+        clock.observe(3, now - 2 * HOUR, Rank.STARTING_WITH_SESSIONS);
         beat(0);
         beat(0);
 
@@ -147,8 +147,8 @@ class ClusterClockTest {
         settle();
         for (int i = 0; i < 10; i++) {
             now += 1000;
-            clock.observe(2, now + HOUR, 0, Rank.STARTING);
-            clock.observe(3, now + HOUR, 0, Rank.STARTING);
+            clock.observe(2, now + HOUR, Rank.STARTING);
+            clock.observe(3, now + HOUR, Rank.STARTING);
         }
 
         assertThat(error()).isZero();
@@ -165,7 +165,7 @@ class ClusterClockTest {
     void startingNodesUseTheEarliestTimeThatIsNotBeforeTheLog(long own, long other, long expected) {
         clock = start(own);
         clock.lastLogged(now - 60_000);
-        clock.observe(2, now + other, 0, Rank.STARTING);
+        clock.observe(2, now + other, Rank.STARTING);
 
         assertThat(error()).isEqualTo(expected);
     }
@@ -173,11 +173,11 @@ class ClusterClockTest {
     @Test
     void aStartingNodeWithSessionsPrevailsOverOneWithout() {
         clock.findSessionsWith(() -> true);
-        clock.observe(2, now - HOUR, 0, Rank.STARTING);
+        clock.observe(2, now - HOUR, Rank.STARTING);
         assertThat(error()).isZero();
 
         clock = start(-HOUR);
-        clock.observe(2, now, 0, Rank.STARTING_WITH_SESSIONS);
+        clock.observe(2, now, Rank.STARTING_WITH_SESSIONS);
         assertThat(error()).isZero();
     }
 
@@ -185,8 +185,8 @@ class ClusterClockTest {
     void heartbeatsThatFallFurtherAndFurtherBehindDoNotMoveTheClock() {
         for (long delay = 0; delay <= 12_000; delay += 400) {
             now += 1000;
-            assertThat(clock.confirm(2, now - delay, 0)).isEqualTo(delay <= 400);
-            clock.confirm(3, now - delay, 0);
+            assertThat(clock.confirm(2, now - delay)).isEqualTo(delay <= 400);
+            clock.confirm(3, now - delay);
             assertThat(error()).isZero();
         }
     }

@@ -53,17 +53,20 @@ public final class BrokerState {
      */
     public static final int LEVEL = 8;
 
-    /** The lowest level at which an update stays until it is finalized, so that it can be rolled back. */
-    public static final int ROLLBACK_LEVEL = 6;
+    /**
+     * The lowest level at which a node serves clients. An update stays there until it is finalized, so that it can be rolled back. Older
+     * data is replayed by its own rules, and then raised to this level.
+     */
+    public static final int ROLLBACK_LEVEL = 8;
 
-    /** The first level whose timestamps may differ from the system clock, which earlier releases compare them with. */
+    /** The first level whose timestamps may differ from the system clock. */
     public static final int HAS_CLOCK_OFFSET = 8;
 
     /** The first level with {@link Zones}, and at which sessions are rebalanced. */
-    public static final int HAS_ZONES = 7;
+    static final int HAS_ZONES = 7;
 
     /** The first level at which a checkpoint may cover messages of shared subscriptions. */
-    public static final int BACKFILLS_SHARED = 7;
+    static final int BACKFILLS_SHARED = 7;
 
     /** The first level with {@link InboxPlace}s. */
     public static final int KEEPS_INBOXES = 3;
@@ -77,7 +80,7 @@ public final class BrokerState {
     static final int FENCES_CLAIMS = 5;
 
     /** The first level at which backlogs move in the background. */
-    public static final int BACKFILLS = 6;
+    static final int BACKFILLS = 6;
 
     /** A journal may be newer than the backup of the state, so a restored log skips the indexes that it may contain. */
     private static final long RESTORE_GAP = 1L << 24;

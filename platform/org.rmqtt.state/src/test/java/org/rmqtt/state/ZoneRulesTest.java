@@ -70,7 +70,7 @@ class ZoneRulesTest {
 
     @Test
     void untilTheUpdateIsFinalizedTheRulesAreThoseOfThePreviousRelease() throws IOException {
-        start(BrokerState.ROLLBACK_LEVEL);
+        start(BrokerState.HAS_ZONES - 1);
         long digest = state.digest();
         apply(new Command.SetZone(node(2), "c"));
 
@@ -78,6 +78,6 @@ class ZoneRulesTest {
         assertThat(state.zones()).isEqualTo(Zones.NONE);
         assertThat(state.clients()).anyMatch(client -> client.inbox().copies().equals(List.of(1L, 2L)));
         assertThat(promoteAStranger()).isEqualTo(new CommandReply.Changed(0));
-        assertThat(reread(BrokerState.ROLLBACK_LEVEL).clients()).hasSize(20);
+        assertThat(reread(BrokerState.HAS_ZONES - 1).clients()).hasSize(20);
     }
 }

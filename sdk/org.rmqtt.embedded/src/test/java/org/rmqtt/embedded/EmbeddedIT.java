@@ -3,7 +3,6 @@ package org.rmqtt.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.rmqtt.test.support.Await.until;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -37,7 +36,6 @@ import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.time.BrokerTime;
-import org.rmqtt.api.time.SteadyClock;
 import org.rmqtt.embedded.junit.RmqttExtension;
 
 /** The jar as its users have it, with Eclipse Paho as the client. */
@@ -162,8 +160,8 @@ class EmbeddedIT {
             assertThat(broker.runtime().update().toCompletableFuture().get().isFinalized())
                     .isTrue();
         }
-        // an earlier release leaves no level file, and does not update a checkpoint
-        Files.delete(directory.resolve("sessions/level"));
+        // a release of level 7 does not update a checkpoint
+        Files.writeString(directory.resolve("sessions/level"), "level=7\nsince=1\n");
         Files.writeString(directory.resolve("sessions/clock"), "system=1\noffset=3600000\n");
         try (Rmqtt broker = wanted.start();
                 Paho paho = new Paho(
@@ -171,20 +169,9 @@ class EmbeddedIT {
                         "c",
                         options -> options.setSocketFactory(tls.getSocketFactory()))) {
             assertThat(paho.first()).isEqualTo("kept");
-            assertClockOffsetWaitsForFinalization(broker);
+            assertThat(BrokerTime.clock().offsetMillis()).isZero();
+            assertThat(directory.resolve("sessions/level")).content().startsWith("level=8\n");
         }
-        assertThat(directory.resolve("sessions/level")).content().startsWith("level=8\n");
-    }
-
-    private static void assertClockOffsetWaitsForFinalization(Rmqtt broker) throws Exception {
-        SteadyClock clock = BrokerTime.clock();
-        assertThat(clock.offsetMillis()).isZero();
-        // what a step of the system clock leaves behind
-        clock.setOffsetMillis(-60_000);
-        until("the broker time follows the step", () -> clock.offsetMillis() == 0);
-        assertThat(broker.runtime().update().toCompletableFuture().get().finalizesInMillis())
-                .isGreaterThan(TimeUnit.HOURS.toMillis(23));
-        broker.runtime().finalizeUpdate().toCompletableFuture().get();
     }
 
     @Test

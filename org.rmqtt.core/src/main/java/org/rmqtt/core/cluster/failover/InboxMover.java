@@ -133,7 +133,7 @@ public final class InboxMover implements StateObserver {
     public void removed(ClientRecord client, Removal why) {
         InboxPlace place = client.inbox();
         if (place != null) {
-            if (why != Removal.NODE_LEFT && why != Removal.LOST && replicas.retainsEndedInboxes()) {
+            if (why != Removal.NODE_LEFT && why != Removal.LOST) {
                 retainForPrimary(client, place);
             }
             replicas.store().removed(client);

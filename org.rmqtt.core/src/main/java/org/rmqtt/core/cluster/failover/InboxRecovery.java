@@ -203,12 +203,7 @@ final class InboxRecovery {
             }
             answers.put(question, new Answer(next, question));
             replicas.link()
-                    .askFor(
-                            session,
-                            place,
-                            next,
-                            question,
-                            replicas.backfills() && !place.copies().isEmpty());
+                    .askFor(session, place, next, question, !place.copies().isEmpty());
         }
     }
 

@@ -9,16 +9,6 @@ import org.rmqtt.wire.BackfillProto;
 /** Connects the backfills of one loop to the other nodes. */
 record LoopBackfillLink(ReplicaManager replicas, SessionLoop loop, PeerProgress progress) implements BackfillLink {
     @Override
-    public boolean isEnabled() {
-        return replicas.backfills();
-    }
-
-    @Override
-    public boolean retainsEndedInboxes() {
-        return replicas.retainsEndedInboxes();
-    }
-
-    @Override
     public void request(long node, String clientId, InboxPlace place, BackfillProto request, Runnable arrived) {
         replicas.link().requestBackfill(loop, node, clientId, place, request, arrived);
     }

@@ -14,9 +14,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.log.StateReplica;
-import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.SessionServices;
-import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.Zones;
@@ -29,7 +27,6 @@ public final class PlacementScheduler {
     private static final long MIN_INTERVAL_MILLIS = 10;
 
     private final Environment env;
-    private final SessionRegistry registry;
     private final StateReplica state;
     private final PeerHub hub;
     private final NodeJournal journal;
@@ -43,9 +40,6 @@ public final class PlacementScheduler {
     private volatile long lastRunNanos;
     private long lastRepairNanos;
 
-    /** The level that the sessions of this node know. */
-    private int announcedLevel;
-
     /** Whether the current command has changed a placement. Confined to the applier. */
     private boolean hasPlaced;
 
@@ -58,7 +52,6 @@ public final class PlacementScheduler {
             Supplier<ReplicaPolicy> policy,
             ScheduledExecutorService thread) {
         this.env = services.env();
-        this.registry = services.registry();
         this.state = state;
         this.hub = hub;
         this.journal = journal;
@@ -66,7 +59,11 @@ public final class PlacementScheduler {
         this.thread = thread;
         this.outdated = new OutdatedReplicas(store, state::clients);
         this.placement = new ReplicaPlacement(
-                state::client, state::clients, new LocalPrimaries(registry), services.log(), this::requestRun);
+                state::client,
+                state::clients,
+                new LocalPrimaries(services.registry()),
+                services.log(),
+                this::requestRun);
         this.lastRepairNanos = env.nanoTime();
         this.lastRunNanos = lastRepairNanos;
     }
@@ -132,11 +129,6 @@ public final class PlacementScheduler {
         if (isPaused) {
             return;
         }
-        if (announcedLevel != state.level()) {
-            announcedLevel = state.level();
-            // a queue that has grown under an earlier release may get no further message
-            registry.all().forEach(session -> session.loop().execute(session.inbox()::levelRaised));
-        }
         if (isMember) {
             List<NodeRef> responsive =
                     hub.peers().stream().filter(node -> hub.hears(node.id())).toList();
@@ -150,9 +142,7 @@ public final class PlacementScheduler {
 
     /** Spreads replicas over zones and rebalances sessions, at a bounded rate. Call it with each heartbeat, before {@link #run}. */
     public void repair() {
-        if (!isPaused
-                && state.level() >= BrokerState.HAS_ZONES
-                && env.nanoTime() - lastRepairNanos >= TimeUnit.SECONDS.toNanos(1)) {
+        if (!isPaused && env.nanoTime() - lastRepairNanos >= TimeUnit.SECONDS.toNanos(1)) {
             lastRepairNanos = env.nanoTime();
             placement.repair(
                     env.batchLimit(ReplicaPlacement.REPAIRS_PER_ROUND), env.batchLimit(ReplicaPlacement.MIN_IMBALANCE));

@@ -27,7 +27,6 @@ import org.rmqtt.core.limits.memory.MemoryBudget;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
-import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InboxPlace;
 
@@ -183,15 +182,6 @@ public final class ReplicaManager {
     public boolean hasNoReplica(ClientRecord client) {
         InboxPlace place = client.inbox();
         return place != null && place.copies().equals(List.of(ownNode)) && !store.has(place.id());
-    }
-
-    /** Whether the state's level allows a recovery without the backlog, which is fetched later. */
-    boolean backfills() {
-        return state.level() >= BrokerState.BACKFILLS;
-    }
-
-    boolean retainsEndedInboxes() {
-        return state.level() >= BrokerState.BACKFILLS_SHARED;
     }
 
     /** How many sessions wait for their recovery. */

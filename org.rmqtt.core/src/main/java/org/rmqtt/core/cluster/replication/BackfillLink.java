@@ -5,12 +5,6 @@ import org.rmqtt.wire.BackfillProto;
 
 /** What the backfills of one loop need from the rest of the cluster. Called on that loop. */
 public interface BackfillLink {
-    /** Whether the state's level allows replicas that lack a part of the backlog. */
-    boolean isEnabled();
-
-    /** Whether the level makes nodes retain the replicas of a session that has ended, for a primary that lacks entries. */
-    boolean retainsEndedInboxes();
-
     /** Sends a request, which the node handles once it has applied the place. */
     void request(long node, String clientId, InboxPlace place, BackfillProto request, Runnable arrived);
 

@@ -357,12 +357,7 @@ public final class ReplicaSet implements Followers {
 
     @Override
     public boolean mayCheckpoint() {
-        return isLeading() && replicator.backfills().link.isEnabled();
-    }
-
-    @Override
-    public boolean mayCheckpointShared() {
-        return replicator.backfills().link.retainsEndedInboxes();
+        return isLeading();
     }
 
     @Override

@@ -45,16 +45,6 @@ class ReplicaSetTest {
         }
 
         @Override
-        public boolean isEnabled() {
-            return false;
-        }
-
-        @Override
-        public boolean retainsEndedInboxes() {
-            return false;
-        }
-
-        @Override
         public void request(long node, String clientId, InboxPlace place, BackfillProto request, Runnable arrived) {
             throw new AssertionError("no backfill runs");
         }

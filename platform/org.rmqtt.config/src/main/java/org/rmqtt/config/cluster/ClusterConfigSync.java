@@ -399,7 +399,7 @@ public final class ClusterConfigSync implements ClusterSettings, AlarmSource {
     /** Whether the Raft plug-in runs or is listed, but the node is not a member. Its values may be outdated then. */
     private boolean isJoining() {
         PluginRegistry plugins = registry;
-        if (log.isAvailable() || log.isUnsupported()) {
+        if (log.isAvailable()) {
             return false;
         }
         return PluginsScope.listed(node).anyMatch(DefaultPlugins::providesLog)

@@ -82,7 +82,7 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
 
     private List<Change> validate(Map<String, String> values) {
         if (!log.isAvailable()) {
-            throw new IllegalArgumentException("this node is not a member of a Raft cluster at state level 4");
+            throw new IllegalArgumentException("this node is not a member of a Raft cluster");
         }
         Map<ConfigScope, Map<String, String>> byScope = new IdentityHashMap<>();
         List<Change> changes = new ArrayList<>();

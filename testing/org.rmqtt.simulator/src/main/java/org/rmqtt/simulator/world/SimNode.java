@@ -22,6 +22,7 @@ import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.state.BrokerState;
 import org.rmqtt.topic.tree.TopicTrees;
 
 /** A machine with a disk, and the real broker that runs on it. Its methods do what the framework and the operator do. */
@@ -40,6 +41,7 @@ public final class SimNode {
     private Runnable onBoot = () -> {};
     private String zone = "";
     private LevelStore level = LevelStore.NONE;
+    private int rollbackLevel = BrokerState.ROLLBACK_LEVEL;
     private Duration finalizeAfter = Duration.ZERO;
     private long connectionNumberLimit;
 
@@ -82,9 +84,7 @@ public final class SimNode {
             process.setBatchLimits(standard -> cluster.settings().limits().batchLimit(standard, salt));
             clock = new ClusterClock(
                     process, new SteadyClock(process::currentTimeMillis, process::nanoTime, process::suspendedMillis));
-            Optional.ofNullable(checkpoint)
-                    .filter(last -> level.hasClockOffset())
-                    .ifPresent(clock::restore);
+            Optional.ofNullable(checkpoint).ifPresent(clock::restore);
             broker = new Broker(clock, id, process, new TopicTrees());
             broker.persistClockTo(latest -> checkpoint = latest);
             broker.memory().setLimit(cluster.settings().memoryBytes());
@@ -97,7 +97,7 @@ public final class SimNode {
                             Duration.ofSeconds(1),
                             cluster.settings().downTimeout().multipliedBy(2));
             broker.cluster().finalizer().setDelay(finalizeAfter);
-            broker.cluster().finalizer().start(level);
+            broker.cluster().finalizer().start(level, rollbackLevel);
             storage = new JournalSupervisor(
                     broker.journal(), broker.nodeDelivery().journal(), framework);
             broker.journal()
@@ -256,8 +256,9 @@ public final class SimNode {
         }
     }
 
-    /** From its next start on, the node persists its level here, and has this {@code node.finalize_after}. */
-    public void useLevelStore(LevelStore store, Duration delay) {
+    /** From its next start on, the node persists its level here, and has this rollback level and {@code node.finalize_after}. */
+    public void useLevelStore(LevelStore store, int newRollbackLevel, Duration delay) {
+        rollbackLevel = newRollbackLevel;
         level = store;
         finalizeAfter = delay;
     }

@@ -88,7 +88,7 @@ class SharedBackfillTest extends ClusterScenario {
     }
 
     @Test
-    void connAckWaitsForTheBacklogOnlyBelowTheLevel() {
+    void connAckDoesNotWaitForTheBacklog() {
         moveBacklog(1);
 
         boolean lacksMost = cluster.node(bystander).disk().size() < (long) MESSAGES * MESSAGE_BYTES / 2;

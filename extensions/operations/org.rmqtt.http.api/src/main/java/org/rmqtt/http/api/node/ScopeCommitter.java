@@ -63,7 +63,7 @@ public final class ScopeCommitter {
 
     /** Whether only the log may grant access. That also holds for a cluster's node that has not reached the quorum since its start. */
     public boolean usesLog() {
-        return log.isAvailable() || (isRaftListed.getAsBoolean() && !log.isUnsupported());
+        return log.isAvailable() || isRaftListed.getAsBoolean();
     }
 
     /** What this node has applied of a scope; empty while it is not a member. */

@@ -289,6 +289,7 @@ final class TestCluster {
         }
 
         @Override
+        @Deprecated
         public boolean isUnsupported() {
             return false;
         }
