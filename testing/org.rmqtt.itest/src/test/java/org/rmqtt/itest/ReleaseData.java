@@ -11,13 +11,16 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
+import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.Ports;
 
 /**
  * Writes the data directories of {@link ReleaseDataIT} with the jar of a release; RELEASING.md has the command. The release runs twice. The
- * first process shuts down gracefully, which leaves a Raft snapshot, and the second one is killed. Nothing in the data expires.
+ * first process shuts down gracefully, which leaves a Raft snapshot, and the second one is killed. In the mode {@code backup}, the
+ * result is the backup archive of a running Raft node. Nothing in the data expires.
  */
 final class ReleaseData {
     static final List<String> RUNS = List.of("stopped", "killed");
@@ -33,21 +36,32 @@ final class ReleaseData {
     /** The arguments are the release's name and its {@code rmqtt.jar}. */
     public static void main(String[] arguments) throws Exception {
         String release = arguments[0];
-        for (String mode : List.of("standalone", "raft")) {
+        Path jar = Path.of(arguments[1]).toAbsolutePath();
+        for (String mode : List.of("standalone", "raft", "backup")) {
+            Path archive = DataFolderIT.archive(release + "-" + mode);
             Path directory = Files.createTempDirectory("release-data");
             // nobody listens there, so the bridge's messages stay queued
-            BrokerProcess.Builder node = node(directory, release, mode, Ports.free())
-                    .jar(Path.of(arguments[1]).toAbsolutePath());
+            BrokerProcess.Builder node =
+                    node(directory, release, mode, Ports.free()).jar(jar);
             for (String run : RUNS) {
                 try (BrokerProcess broker = node.start()) {
                     fill(broker, release, run);
                     if (run.equals("stopped")) {
                         assertThat(broker.terminate()).isZero();
+                    } else if (mode.equals("backup")) {
+                        backUp(jar, directory, archive);
                     }
                 }
             }
-            zip(directory.resolve("data"), DataFolderIT.archive(release + "-" + mode));
+            if (!mode.equals("backup")) {
+                zip(directory.resolve("data"), archive);
+            }
         }
+    }
+
+    private static void backUp(Path jar, Path directory, Path archive) throws Exception {
+        String data = directory.resolve("data").toString();
+        Tools.run(directory, Jvm.JAVA, "-jar", jar.toString(), "backup", archive.toString(), "--data-dir", data);
     }
 
     static boolean hasWorkQueues(String release) {
@@ -72,7 +86,7 @@ final class ReleaseData {
         if (hasWorkQueues(release)) {
             node.plugin("rmqtt-queue", "[[queues]]\nname = 'jobs'\ntopic_filter = 'queued/#'\n");
         }
-        if (mode.equals("raft")) {
+        if (!mode.equals("standalone")) {
             node.plugin("rmqtt-cluster-raft", DataFolderIT.clusterOfOne());
         }
         return node;
@@ -122,7 +136,7 @@ final class ReleaseData {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 String name = data.relativize(file).toString();
                 // the release's own code, and what names the machine or the process
-                if (!name.matches("(bundles|felix-cache|log|tmp)/.*|shell|.*lock")) {
+                if (!name.matches("(bundles|felix-cache|log|tmp)/.*|shell|last-start|(.*[./])?lock")) {
                     out.putNextEntry(new ZipEntry(name));
                     Files.copy(file, out);
                 }

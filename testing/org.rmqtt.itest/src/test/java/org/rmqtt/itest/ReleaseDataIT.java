@@ -8,19 +8,23 @@ import static org.rmqtt.itest.ReleaseData.RUNS;
 import static org.rmqtt.itest.ReleaseData.UNRELEASED_PACKET_ID;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.CommonBroker;
+import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Peer.Delivery;
 import org.rmqtt.itest.fixture.Props;
+import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.Await;
 
 /** This build opens the data directories that {@link ReleaseData} has written with earlier releases. The archives never change. */
@@ -42,10 +46,25 @@ class ReleaseDataIT {
         "4673d78a, standalone",
         "4673d78a, raft",
         "3fb64fec, standalone",
-        "3fb64fec, raft"
+        "3fb64fec, raft",
+        "c0602b3b, standalone",
+        "c0602b3b, raft"
     })
     void everythingThatAReleaseHasStoredIsRecovered(String release, String mode) throws Exception {
         DataFolderIT.unpack(release + "-" + mode, directory.resolve("data"));
+        checkNode(release, mode);
+    }
+
+    @Test
+    void theBackupOfAReleaseIsRestored() throws Exception {
+        String archive = DataFolderIT.archive("c0602b3b-backup").toString();
+        List<String> restore =
+                Jvm.rmqttd("restore", archive, "--new-cluster", "-f", "config/rmqtt.toml", "--data-dir", "data");
+        Tools.run(directory, restore.toArray(String[]::new));
+        checkNode("c0602b3b", "backup");
+    }
+
+    private void checkNode(String release, String mode) throws Exception {
         try (Peer remote = Peer.of(5, CommonBroker.unique("remote")).connect(CommonBroker.port())) {
             remote.subscribe(release + "/" + mode, 1);
             try (BrokerProcess broker = ReleaseData.node(directory, release, mode, CommonBroker.port())
@@ -69,6 +88,15 @@ class ReleaseDataIT {
                                     .at(1))
                             .isEqualTo(BANNED);
                 }
+                assertThat(new Api(broker)
+                                .get("/cluster/update")
+                                .object()
+                                .get("level")
+                                .getAsInt())
+                        .isEqualTo(8);
+                Await.until(
+                        "the level is persisted",
+                        () -> Files.readString(directory.resolve("data/level")).startsWith("level=8\n"));
                 assertThat(broker.output()).doesNotContain("ERROR");
             }
         }
