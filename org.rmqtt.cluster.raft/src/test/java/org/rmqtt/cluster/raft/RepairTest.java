@@ -174,7 +174,8 @@ class RepairTest {
             cluster.awaitEqual(1);
             List.of(1L, 2L, 3L).forEach(cluster::crash);
 
-            cluster.start(1, atLevel2(0, 2));
+            // the previous release knows level 3, but has not finalized its update
+            cluster.start(1, atLevel2(0, 3));
             HashList replaying = atLevel2(3, 3);
             replaying.level = 1;
             replaying.beforeApply = () -> replaying.level = 2;

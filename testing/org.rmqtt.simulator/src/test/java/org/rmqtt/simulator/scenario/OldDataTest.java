@@ -82,7 +82,8 @@ class OldDataTest extends ScriptedScenario {
         } else if (restart == Restart.KILLED_BEFORE_THE_RAISE) {
             until(
                     "a node has registered",
-                    () -> cluster.log().state().with(BrokerState::nodes).stream().anyMatch(node -> node.incarnation() > oldIncarnation));
+                    () -> cluster.log().state().with(BrokerState::nodes).stream()
+                            .anyMatch(node -> node.incarnation() > oldIncarnation));
             assertThat(cluster.log().state().level()).isEqualTo(level);
             beginRestart(2);
             beginRestart(3);
@@ -106,11 +107,12 @@ class OldDataTest extends ScriptedScenario {
     @Test
     void aNodeThatWaitsForItsClusterLeavesItsLevelAlone() {
         crashAt(NEWEST_OLD_LEVEL);
+        isolate(1);
 
         cluster.node(1).start();
         cluster.scheduler().runFor(60_000);
 
-        assertThat(isMember(1)).isFalse();
+        assertThat(broker(1).cluster().isJoining()).isTrue();
         assertThat(stores.getFirst().level).isEqualTo(NEWEST_OLD_LEVEL);
     }
 
