@@ -79,13 +79,17 @@ final class MemberReadiness {
             return withdrawal.trouble();
         } else if (!conflicts.reason().isEmpty()) {
             return conflicts.reason();
-        } else if (membership instanceof Membership.Expelled) {
-            return "this node was declared down, and is rejoining";
-        } else if (membership instanceof Membership.Joining || membership instanceof Membership.Waiting) {
-            return "this node is joining the cluster";
-        } else if (!(membership instanceof Membership.Member)) {
-            return "";
-        } else if (probe.isStalled()) {
+        }
+        return switch (membership) {
+            case Membership.Expelled _ -> "this node was declared down, and is rejoining";
+            case Membership.Joining _, Membership.Waiting _ -> "this node is joining the cluster";
+            case Membership.Standalone _, Membership.Leaving _, Membership.HandingOver _ -> "";
+            case Membership.Member _ -> memberTrouble(log);
+        };
+    }
+
+    private String memberTrouble(CommandLog log) {
+        if (probe.isStalled()) {
             long leader = log.status().leaderId();
             return leader == 0
                     ? "no leader is elected"

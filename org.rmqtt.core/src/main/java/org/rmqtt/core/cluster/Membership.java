@@ -97,29 +97,30 @@ sealed interface Membership {
 
     /** The incarnation with which the node follows the cluster's state. */
     default Optional<NodeRef> incarnation() {
-        if (this instanceof Member member) {
-            return Optional.of(member.self());
-        } else if (this instanceof HandingOver handingOver) {
-            return Optional.of(handingOver.self());
-        }
-        return this instanceof Leaving leaving ? leaving.from().incarnation() : Optional.empty();
+        return switch (this) {
+            case Member member -> Optional.of(member.self());
+            case HandingOver handingOver -> Optional.of(handingOver.self());
+            case Leaving leaving -> leaving.from().incarnation();
+            case Standalone _, Waiting _, Joining _, Expelled _ -> Optional.empty();
+        };
     }
 
     /** The state after the plug-in has been stopped. */
     default Membership stopped() {
-        if (this instanceof Member member) {
-            return new Member(member.self(), true);
-        }
-        return this instanceof Expelled expelled ? new Expelled(expelled.returning(), expelled.former(), true) : this;
+        return switch (this) {
+            case Member member -> new Member(member.self(), true);
+            case Expelled expelled -> new Expelled(expelled.returning(), expelled.former(), true);
+            case Standalone _, Waiting _, Joining _, Leaving _, HandingOver _ -> this;
+        };
     }
 
     /** The state after the node has been told whether to refuse clients until it has joined. */
     default Membership waiting(boolean waits) {
-        if (this instanceof Joining joining) {
-            return new Joining(joining.fallback().waiting(waits));
-        } else if (waits && this instanceof Standalone) {
-            return new Waiting(hasLeft());
-        }
-        return !waits && this instanceof Waiting ? new Standalone(hasLeft()) : this;
+        return switch (this) {
+            case Joining joining -> new Joining(joining.fallback().waiting(waits));
+            case Standalone _ -> waits ? new Waiting(hasLeft()) : this;
+            case Waiting _ -> waits ? this : new Standalone(hasLeft());
+            case Member _, Expelled _, Leaving _, HandingOver _ -> this;
+        };
     }
 }

@@ -192,18 +192,22 @@ final class Withdrawal {
     }
 
     private void resume(CommandLog log, boolean hasRecovered) {
-        if (state instanceof Withdrawn) {
-            LOG.info(
-                    "This node returns to the cluster: {}",
-                    hasRecovered ? "its disks and its node port work" : "the other nodes need it");
-            catchUp(log);
-        } else if (state instanceof Returning returning
-                && returning.hasCaughtUp().isDone()) {
-            if (!returning.hasCaughtUp().getNow(false)) {
+        switch (state) {
+            case Withdrawn _ -> {
+                LOG.info(
+                        "This node returns to the cluster: {}",
+                        hasRecovered ? "its disks and its node port work" : "the other nodes need it");
                 catchUp(log);
-            } else if (node.member() != null) {
-                state = new Serving();
             }
+            case Returning returning
+            when returning.hasCaughtUp().isDone() -> {
+                if (!returning.hasCaughtUp().getNow(false)) {
+                    catchUp(log);
+                } else if (node.member() != null) {
+                    state = new Serving();
+                }
+            }
+            case Returning _, Serving _ -> {}
         }
     }
 

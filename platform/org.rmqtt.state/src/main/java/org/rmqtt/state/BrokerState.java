@@ -170,9 +170,7 @@ public final class BrokerState {
             throw new IllegalStateException("the cluster is at level " + data.level + ", but this release supports "
                     + highest + " at most; upgrade this node");
         }
-        if (isOfInboxes(command) && !inboxes.apply()
-                || command instanceof Command.Configure && data.level < SHARES_SETTINGS
-                || command instanceof Command.SetZone && data.level < HAS_ZONES) {
+        if (data.level < firstLevelOf(command)) {
             // as a release that does not know the command
             skip(index);
             return new CommandReply.Refused(Reason.NOT_APPLICABLE);
@@ -187,10 +185,24 @@ public final class BrokerState {
         return reply;
     }
 
-    private static boolean isOfInboxes(Command command) {
-        return command instanceof Command.Keep
-                || command instanceof Command.Promote
-                || command instanceof Command.GiveUp;
+    private static int firstLevelOf(Command command) {
+        return switch (command) {
+            case Command.Claim _,
+                    Command.Subscribe _,
+                    Command.Unsubscribe _,
+                    Command.Disconnected _,
+                    Command.Terminated _,
+                    Command.Expired _,
+                    Command.Import _,
+                    Command.Done _,
+                    Command.NodeUp _,
+                    Command.NodeDown _,
+                    Command.NodeLeft _,
+                    Command.SetLevel _ -> FIRST_LEVEL;
+            case Command.Keep _, Command.Promote _, Command.GiveUp _ -> KEEPS_INBOXES;
+            case Command.Configure _ -> SHARES_SETTINGS;
+            case Command.SetZone _ -> HAS_ZONES;
+        };
     }
 
     /** Counts a command that nobody understands, so that all nodes count alike. */
@@ -222,42 +234,31 @@ public final class BrokerState {
     }
 
     private CommandReply dispatch(Command command) {
-        if (command instanceof Command.Claim c) {
-            return clients.claim(c);
-        } else if (command instanceof Command.Subscribe c) {
-            return clients.subscribe(c);
-        } else if (command instanceof Command.Unsubscribe c) {
-            return clients.unsubscribe(c);
-        } else if (command instanceof Command.Disconnected c) {
-            return clients.disconnected(c);
-        } else if (command instanceof Command.Terminated c) {
-            return clients.terminated(c);
-        } else if (command instanceof Command.Expired c) {
-            return clients.expired(c);
-        } else if (command instanceof Command.Import c) {
-            return clients.imports(c);
-        } else if (command instanceof Command.Done c) {
-            data.obligations.done(c.obligationId());
-            return CommandReply.Accepted.INSTANCE;
-        } else if (command instanceof Command.NodeUp c) {
-            return nodes.up(c);
-        } else if (command instanceof Command.NodeDown c) {
-            return nodes.down(c);
-        } else if (command instanceof Command.NodeLeft c) {
-            return nodes.left(c);
-        } else if (command instanceof Command.Keep c) {
-            return inboxes.keep(c);
-        } else if (command instanceof Command.Promote c) {
-            return inboxes.promote(c);
-        } else if (command instanceof Command.GiveUp c) {
-            return inboxes.giveUp(c, clients);
-        } else if (command instanceof Command.Configure c) {
-            return data.settings.configure(c);
-        } else if (command instanceof Command.SetZone c) {
-            data.setZone(c.origin().id(), c.zone());
-            return CommandReply.Accepted.INSTANCE;
-        }
-        return nodes.setLevel((Command.SetLevel) command);
+        return switch (command) {
+            case Command.Claim c -> clients.claim(c);
+            case Command.Subscribe c -> clients.subscribe(c);
+            case Command.Unsubscribe c -> clients.unsubscribe(c);
+            case Command.Disconnected c -> clients.disconnected(c);
+            case Command.Terminated c -> clients.terminated(c);
+            case Command.Expired c -> clients.expired(c);
+            case Command.Import c -> clients.imports(c);
+            case Command.Done c -> {
+                data.obligations.done(c.obligationId());
+                yield CommandReply.Accepted.INSTANCE;
+            }
+            case Command.NodeUp c -> nodes.up(c);
+            case Command.NodeDown c -> nodes.down(c);
+            case Command.NodeLeft c -> nodes.left(c);
+            case Command.Keep c -> inboxes.keep(c);
+            case Command.Promote c -> inboxes.promote(c);
+            case Command.GiveUp c -> inboxes.giveUp(c, clients);
+            case Command.Configure c -> data.settings.configure(c);
+            case Command.SetZone c -> {
+                data.setZone(c.origin().id(), c.zone());
+                yield CommandReply.Accepted.INSTANCE;
+            }
+            case Command.SetLevel c -> nodes.setLevel(c);
+        };
     }
 
     // ---- reading

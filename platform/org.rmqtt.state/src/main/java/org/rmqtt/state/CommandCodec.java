@@ -43,75 +43,84 @@ public final class CommandCodec {
 
     /** The bytes of an entry. */
     public static byte[] encode(Entry entry) {
-        Command command = entry.command();
-        if (command instanceof Command.Subscribe subscribe) {
-            return SubscribeWriter.write(entry, subscribe);
-        }
+        return switch (entry.command()) {
+            case Command.Subscribe c -> SubscribeWriter.write(entry, c);
+            case Command.Claim c -> bytes(header(entry).setClaim(claim(c)));
+            case Command.Unsubscribe c -> bytes(header(entry).setUnsubscribe(unsubscribe(c)));
+            case Command.Disconnected c -> bytes(header(entry).setDisconnected(disconnected(c)));
+            case Command.Terminated c -> bytes(header(entry).setTerminated(client(c)));
+            case Command.Expired c -> bytes(header(entry).setExpired(client(c)));
+            case Command.Done c ->
+                bytes(header(entry).setDone(DoneProto.newBuilder().setObligationId(c.obligationId())));
+            case Command.Import c -> bytes(header(entry).setImport(imports(c)));
+            case Command.Keep c ->
+                bytes(header(entry)
+                        .setKeep(KeepProto.newBuilder()
+                                .addAllCopies(refs(c.copies()))
+                                .addAllInboxes(inboxes(c.inboxes()))));
+            case Command.Promote c ->
+                bytes(header(entry)
+                        .setPromote(PromoteProto.newBuilder().setTo(c.to()).addAllInboxes(inboxes(c.inboxes()))));
+            case Command.NodeUp c -> bytes(header(entry).setNodeId(c.nodeId()).setNodeUp(nodeUp(c)));
+            case Command.SetZone c ->
+                bytes(header(entry).setSetZone(SetZoneProto.newBuilder().setZone(c.zone())));
+            case Command.NodeDown c ->
+                bytes(header(entry)
+                        .setNodeDown(NodeGoneProto.newBuilder()
+                                .setNodeId(c.node().id())
+                                .setIncarnation(c.node().incarnation())));
+            case Command.NodeLeft c -> {
+                CommandProto.Builder proto = header(entry);
+                origin(proto, c.node());
+                yield bytes(proto.setNodeLeft(NodeLeftProto.newBuilder().setDetach(c.detach())));
+            }
+            case Command.Configure c -> bytes(header(entry).setConfigure(encode(c)));
+            case Command.GiveUp c ->
+                bytes(header(entry).setGiveUp(GiveUpProto.newBuilder().addAllNodes(c.nodes())));
+            case Command.SetLevel c ->
+                bytes(header(entry).setSetLevel(SetLevelProto.newBuilder().setLevel(c.level())));
+        };
+    }
+
+    private static CommandProto.Builder header(Entry entry) {
         CommandProto.Builder proto =
                 CommandProto.newBuilder().setInstance(entry.instance()).setSubmit(entry.submit());
-        if (command instanceof Command.FromNode fromNode) {
+        if (entry.command() instanceof Command.FromNode fromNode) {
             origin(proto, fromNode.origin());
         }
-        if (command instanceof Command.Timed timed) {
+        if (entry.command() instanceof Command.Timed timed) {
             proto.setTimeMillis(timed.timeMillis());
         }
-        if (command instanceof Command.Claim c) {
-            proto.setClaim(claim(c));
-        } else if (command instanceof Command.Unsubscribe c) {
-            proto.setUnsubscribe(UnsubscribeProto.newBuilder()
-                    .setClientId(c.clientId())
-                    .setEpoch(c.epoch())
-                    .setNumber(c.number())
-                    .addAllFilters(c.filters()));
-        } else if (command instanceof Command.Disconnected c) {
-            proto.setDisconnected(DisconnectedProto.newBuilder()
-                    .setClientId(c.clientId())
-                    .setEpoch(c.epoch())
-                    .setExpirySeconds(c.expirySeconds())
-                    .setSendWill(c.sendWill()));
-        } else if (command instanceof Command.Terminated c) {
-            proto.setTerminated(client(c));
-        } else if (command instanceof Command.Expired c) {
-            proto.setExpired(client(c));
-        } else if (command instanceof Command.Done c) {
-            proto.setDone(DoneProto.newBuilder().setObligationId(c.obligationId()));
-        } else if (command instanceof Command.Import c) {
-            proto.setImport(imports(c));
-        } else if (command instanceof Command.Keep c) {
-            proto.setKeep(KeepProto.newBuilder().addAllCopies(refs(c.copies())).addAllInboxes(inboxes(c.inboxes())));
-        } else if (command instanceof Command.Promote c) {
-            proto.setPromote(PromoteProto.newBuilder().setTo(c.to()).addAllInboxes(inboxes(c.inboxes())));
-        } else {
-            encodeNode(proto, command);
-        }
+        return proto;
+    }
+
+    private static byte[] bytes(CommandProto.Builder proto) {
         return proto.build().toByteArray();
     }
 
-    private static void encodeNode(CommandProto.Builder proto, Command command) {
-        if (command instanceof Command.NodeUp c) {
-            proto.setNodeId(c.nodeId())
-                    .setNodeUp(NodeUpProto.newBuilder()
-                            .setInstance(c.instance())
-                            .setMinLevel(c.minLevel())
-                            .setMaxLevel(c.maxLevel())
-                            .setStore(c.store())
-                            .setZone(c.zone()));
-        } else if (command instanceof Command.SetZone c) {
-            proto.setSetZone(SetZoneProto.newBuilder().setZone(c.zone()));
-        } else if (command instanceof Command.NodeDown c) {
-            proto.setNodeDown(NodeGoneProto.newBuilder()
-                    .setNodeId(c.node().id())
-                    .setIncarnation(c.node().incarnation()));
-        } else if (command instanceof Command.NodeLeft c) {
-            origin(proto, c.node());
-            proto.setNodeLeft(NodeLeftProto.newBuilder().setDetach(c.detach()));
-        } else if (command instanceof Command.Configure c) {
-            proto.setConfigure(encode(c));
-        } else if (command instanceof Command.GiveUp c) {
-            proto.setGiveUp(GiveUpProto.newBuilder().addAllNodes(c.nodes()));
-        } else {
-            proto.setSetLevel(SetLevelProto.newBuilder().setLevel(((Command.SetLevel) command).level()));
-        }
+    private static UnsubscribeProto.Builder unsubscribe(Command.Unsubscribe c) {
+        return UnsubscribeProto.newBuilder()
+                .setClientId(c.clientId())
+                .setEpoch(c.epoch())
+                .setNumber(c.number())
+                .addAllFilters(c.filters());
+    }
+
+    private static DisconnectedProto.Builder disconnected(Command.Disconnected c) {
+        return DisconnectedProto.newBuilder()
+                .setClientId(c.clientId())
+                .setEpoch(c.epoch())
+                .setExpirySeconds(c.expirySeconds())
+                .setSendWill(c.sendWill());
+    }
+
+    private static NodeUpProto.Builder nodeUp(Command.NodeUp c) {
+        return NodeUpProto.newBuilder()
+                .setInstance(c.instance())
+                .setMinLevel(c.minLevel())
+                .setMaxLevel(c.maxLevel())
+                .setStore(c.store())
+                .setZone(c.zone());
     }
 
     private static List<NodeRefProto> refs(List<NodeRef> nodes) {

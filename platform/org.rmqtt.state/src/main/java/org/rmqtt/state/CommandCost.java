@@ -37,16 +37,29 @@ public final class CommandCost {
 
     /** The cost of a command in a state; any thread. */
     public static long of(Command command, BrokerState state) {
-        if (command instanceof Command.Subscribe subscribe) {
-            return ofSubscribe(subscribe.filters());
-        } else if (command instanceof Command.Unsubscribe unsubscribe) {
-            return ofUnsubscribe(unsubscribe.filters());
-        } else if (command instanceof Command.Claim claim) {
-            return ofClaim(claim, state);
-        } else if (command instanceof Command.Disconnected gone && gone.expirySeconds() > 0) {
-            return BASE;
-        }
-        ClientRecord ending = command instanceof Command.ForClient end ? state.client(end.clientId()) : null;
+        return switch (command) {
+            case Command.Subscribe subscribe -> ofSubscribe(subscribe.filters());
+            case Command.Unsubscribe unsubscribe -> ofUnsubscribe(unsubscribe.filters());
+            case Command.Claim claim -> ofClaim(claim, state);
+            case Command.Disconnected gone -> gone.expirySeconds() > 0 ? BASE : ofEnding(gone, state);
+            case Command.Terminated terminated -> ofEnding(terminated, state);
+            case Command.Expired expired -> ofEnding(expired, state);
+            case Command.Import _,
+                    Command.Done _,
+                    Command.NodeUp _,
+                    Command.NodeDown _,
+                    Command.NodeLeft _,
+                    Command.Keep _,
+                    Command.Promote _,
+                    Command.GiveUp _,
+                    Command.Configure _,
+                    Command.SetZone _,
+                    Command.SetLevel _ -> BASE;
+        };
+    }
+
+    private static long ofEnding(Command.ForClient command, BrokerState state) {
+        ClientRecord ending = state.client(command.clientId());
         return BASE + (ending == null ? 0 : ending.subscriptionCost());
     }
 

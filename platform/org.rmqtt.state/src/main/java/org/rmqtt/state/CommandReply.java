@@ -80,32 +80,30 @@ public sealed interface CommandReply {
 
     /** A number that is equal for equal replies on every node, release and platform. */
     static long fingerprint(CommandReply reply) {
-        if (reply instanceof Claimed claimed) {
-            return 31 * (31 * claimed.epoch() + claimed.previousOwner()) + (claimed.sessionPresent() ? 2 : 1);
-        } else if (reply instanceof Imported imported) {
-            return 37 * imported.epoch() + imported.owner();
-        } else if (reply instanceof Up up) {
-            return 41 * up.node().id() + up.node().incarnation();
-        } else if (reply instanceof Subscribed subscribed) {
-            long sum = 43;
-            for (Grant grant : subscribed.grants()) {
-                sum = 31 * sum + grant.ordinal();
+        return switch (reply) {
+            case Claimed claimed ->
+                31 * (31 * claimed.epoch() + claimed.previousOwner()) + (claimed.sessionPresent() ? 2 : 1);
+            case Imported imported -> 37 * imported.epoch() + imported.owner();
+            case Up up -> 41 * up.node().id() + up.node().incarnation();
+            case Subscribed subscribed -> {
+                long sum = 43;
+                for (Grant grant : subscribed.grants()) {
+                    sum = 31 * sum + grant.ordinal();
+                }
+                yield sum;
             }
-            return sum;
-        } else if (reply instanceof Unsubscribed done) {
-            long sum = 47;
-            for (boolean was : done.existed()) {
-                sum = 31 * sum + (was ? 1 : 0);
+            case Unsubscribed done -> {
+                long sum = 47;
+                for (boolean was : done.existed()) {
+                    sum = 31 * sum + (was ? 1 : 0);
+                }
+                yield sum;
             }
-            return sum;
-        } else if (reply instanceof Changed changed) {
-            return 61 + 64L * changed.inboxes();
-        } else if (reply instanceof Configured configured) {
-            return 67 + 64 * configured.version();
-        } else if (reply instanceof Refused refused) {
-            return 53 + refused.reason().ordinal();
-        }
-        return 59;
+            case Changed changed -> 61 + 64L * changed.inboxes();
+            case Configured configured -> 67 + 64 * configured.version();
+            case Refused refused -> 53 + refused.reason().ordinal();
+            case Accepted _ -> 59;
+        };
     }
 
     /** Why a command was refused. */

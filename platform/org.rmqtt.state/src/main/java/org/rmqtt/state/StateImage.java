@@ -179,24 +179,8 @@ public final class StateImage implements AutoCloseable {
                 .setMaxQueue(client.maxQueue)
                 .setConnectionNumber(client.connectionNumber)
                 .setTimeMillis(client.timeMillis);
-        if (client.claimReply instanceof CommandReply.Claimed claimed) {
-            proto.setClaimedEpoch(claimed.epoch())
-                    .setPreviousOwner(claimed.previousOwner())
-                    .setSessionPresent(claimed.sessionPresent());
-        } else if (client.claimReply instanceof CommandReply.Imported imported) {
-            proto.setClaimedEpoch(imported.epoch())
-                    .setPreviousOwner(imported.owner())
-                    .setImportedFrom(imported.from())
-                    .setImported(true);
-        }
-        if (client.lastReply instanceof CommandReply.Subscribed subscribed) {
-            proto.setLastIndex(subscribed.index());
-            proto.setLastGrants(
-                    bytes(subscribed.grants().stream().mapToInt(Grant::ordinal).toArray()));
-        } else if (client.lastReply instanceof CommandReply.Unsubscribed done) {
-            proto.setLastExisted(
-                    bytes(done.existed().stream().mapToInt(was -> was ? 1 : 0).toArray()));
-        }
+        addReply(proto, client.claimReply);
+        addReply(proto, client.lastReply);
         if (client.will != null) {
             proto.setWill(WireMessages.encode(client.will));
         }
@@ -223,6 +207,34 @@ public final class StateImage implements AutoCloseable {
             proto.addSubscriptions(WireMessages.encode(subscription.filter(), subscription.options()));
         }
         return proto.build();
+    }
+
+    private static void addReply(ClientRecordProto.Builder proto, CommandReply reply) {
+        switch (reply) {
+            case null -> {}
+            case CommandReply.Claimed claimed ->
+                proto.setClaimedEpoch(claimed.epoch())
+                        .setPreviousOwner(claimed.previousOwner())
+                        .setSessionPresent(claimed.sessionPresent());
+            case CommandReply.Imported imported ->
+                proto.setClaimedEpoch(imported.epoch())
+                        .setPreviousOwner(imported.owner())
+                        .setImportedFrom(imported.from())
+                        .setImported(true);
+            case CommandReply.Subscribed subscribed ->
+                proto.setLastIndex(subscribed.index())
+                        .setLastGrants(bytes(subscribed.grants().stream()
+                                .mapToInt(Grant::ordinal)
+                                .toArray()));
+            case CommandReply.Unsubscribed done ->
+                proto.setLastExisted(bytes(
+                        done.existed().stream().mapToInt(was -> was ? 1 : 0).toArray()));
+            case CommandReply.Accepted _,
+                    CommandReply.Up _,
+                    CommandReply.Configured _,
+                    CommandReply.Changed _,
+                    CommandReply.Refused _ -> {}
+        }
     }
 
     private static ByteString bytes(int[] values) {

@@ -235,17 +235,17 @@ public final class ClusterNode implements AutoCloseable {
         if (isDuplicate() || !isDiscovered) {
             return;
         }
-        if (state instanceof Running running) {
-            step(running);
-        } else if (state instanceof Damaged damaged) {
-            repair(damaged);
-        } else if (identity().cluster() == null) {
-            form();
-        } else {
-            Optional<Standing> standing = gate.standing(identity(), settings, network.network(), replica);
-            if (standing.isPresent() && !isDuplicate()) {
-                begin(standing.get());
+        switch (state) {
+            case Running running -> step(running);
+            case Damaged damaged -> repair(damaged);
+            case Stopped stopped when stopped.identity().cluster() == null -> form();
+            case Stopped stopped -> {
+                Optional<Standing> standing = gate.standing(stopped.identity(), settings, network.network(), replica);
+                if (standing.isPresent() && !isDuplicate()) {
+                    begin(standing.get());
+                }
             }
+            case Unloaded _, Closed _ -> {}
         }
     }
 

@@ -58,16 +58,22 @@ final class RestartTurn {
     /** Takes the next step towards the turn, and returns whether this node holds it. */
     boolean acquire(RaftNode server, PeerNetwork network) {
         long now = System.nanoTime();
-        if (state instanceof Claiming claiming) {
-            if (claiming.responses.stream().allMatch(CompletableFuture::isDone)) {
-                decide(claiming, server, now);
+        switch (state) {
+            case Claiming claiming -> {
+                if (claiming.responses.stream().allMatch(CompletableFuture::isDone)) {
+                    decide(claiming, server, now);
+                }
             }
-        } else if (state instanceof BackingOff backingOff) {
-            if (now - backingOff.until >= 0) {
-                claim(server, network, backingOff.deadline);
+            case BackingOff backingOff -> {
+                if (now - backingOff.until >= 0) {
+                    claim(server, network, backingOff.deadline);
+                }
             }
-        } else if (!isHeld()) {
-            claim(server, network, now + UNREACHABLE_NANOS);
+            case Idle _, Holding _ -> {
+                if (!isHeld()) {
+                    claim(server, network, now + UNREACHABLE_NANOS);
+                }
+            }
         }
         return isHeld();
     }

@@ -52,13 +52,13 @@ sealed interface ServerState {
     record Closed(CompletableFuture<Void> terminated) implements ServerState {}
 
     default boolean mayBecome(ServerState next) {
-        if (this instanceof Running running) {
-            return next instanceof Running other
-                    ? running.server().equals(other.server()) && !(this instanceof HandingOver)
-                    : next instanceof Stopped;
-        }
-        return next instanceof Running
-                ? this instanceof Stopped && next instanceof CatchingUp
-                : !(this instanceof Closed);
+        return switch (this) {
+            case Unloaded _, Damaged _ -> !(next instanceof Running);
+            case Stopped _ -> !(next instanceof Running) || next instanceof CatchingUp;
+            case HandingOver _ -> next instanceof Stopped;
+            case Running running ->
+                next instanceof Running other ? running.server().equals(other.server()) : next instanceof Stopped;
+            case Closed _ -> false;
+        };
     }
 }
