@@ -235,17 +235,17 @@ public final class ClusterNode implements AutoCloseable {
         if (isDuplicate() || !isDiscovered) {
             return;
         }
-        if (state instanceof Running running) {
-            step(running);
-        } else if (state instanceof Damaged damaged) {
-            repair(damaged);
-        } else if (identity().cluster() == null) {
-            form();
-        } else {
-            Optional<Standing> standing = gate.standing(identity(), settings, network.network(), replica);
-            if (standing.isPresent() && !isDuplicate()) {
-                begin(standing.get());
+        switch (state) {
+            case Running running -> step(running);
+            case Damaged damaged -> repair(damaged);
+            case Stopped stopped when stopped.identity().cluster() == null -> form();
+            case Stopped stopped -> {
+                Optional<Standing> standing = gate.standing(stopped.identity(), settings, network.network(), replica);
+                if (standing.isPresent() && !isDuplicate()) {
+                    begin(standing.get());
+                }
             }
+            case Unloaded _, Closed _ -> {}
         }
     }
 
@@ -548,7 +548,7 @@ public final class ClusterNode implements AutoCloseable {
             LOG.info("Node {} is a member of cluster {}", identity.nodeId(), identity.cluster());
         } else if (current.readIndex().isCompletedExceptionally()) {
             transition(new CatchingUp(identity, server, barrier()));
-        } else if (current.readIndex().isDone() && !server.isStartingTerm()) {
+        } else if (current.readIndex().isDone() && !server.isStartingTerm() && mayUseLog(current)) {
             transition(new Serving(identity, server));
             long leader = server.leader();
             LOG.info(
@@ -564,6 +564,19 @@ public final class ClusterNode implements AutoCloseable {
                         this::server,
                         () -> ready.complete(null))));
             }
+        }
+    }
+
+    private boolean mayUseLog(CatchingUp current) throws IOException {
+        List<Long> voters = current.server().members().stream()
+                .filter(RaftNode.Peer::voting)
+                .map(RaftNode.Peer::nodeId)
+                .toList();
+        try {
+            return gate.mayUseLog(current.identity(), settings, network.network(), replica, voters);
+        } catch (IOException e) {
+            closeServer();
+            throw e;
         }
     }
 
