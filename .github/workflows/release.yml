@@ -43,7 +43,7 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          cp arm64/*-arm64.tar.gz arm64/*_arm64.deb amd64
+          cp arm64/*-arm64.tar.gz amd64
           cd amd64
           sha256sum rmqtt* > SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --draft --notes "See CHANGELOG.md." ./*
