@@ -79,7 +79,19 @@ final class Karaf implements AutoCloseable {
     }
 
     /** Starts Karaf, and waits for the broker's listener. */
-    void start(String... arguments) throws IOException {
+    void start() throws IOException {
+        launch();
+        awaitListening(port);
+    }
+
+    /** Starts Karaf with {@code clean}, and waits for its boot features. */
+    void startClean() throws IOException {
+        int start = log().length();
+        launch("clean");
+        until("the boot features are installed", () -> log().indexOf("| Done.", start) >= 0);
+    }
+
+    private void launch(String... arguments) throws IOException {
         List<String> options = ContainerProcess.jvmFlags();
         options.addAll(List.of("-Xmx384m", "-Xmn48m", "-Duser.home=."));
         Map<String, String> variables = Map.of(
@@ -94,20 +106,14 @@ final class Karaf implements AutoCloseable {
         Stream<String> command = Stream.of(home.resolve("bin/karaf").toString(), "server");
         process = new ContainerProcess(
                 home, variables, Stream.concat(command, Stream.of(arguments)).toArray(String[]::new));
-        awaitListening(port);
     }
 
-    /** Writes the guide's {@code deploy/site.xml} with these features. */
-    void listFeatures(List<String> features) throws IOException {
+    /** Lists features in the guide's {@code deploy/site.xml}, and waits until Karaf has installed and uninstalled accordingly. */
+    void provision(List<String> features) throws IOException {
+        int start = log().length();
         String elements =
                 features.stream().map("<feature>%s</feature>"::formatted).collect(Collectors.joining());
         write("deploy/site.xml", ContainerGuide.block("<features").replace("<feature>rmqtt-http</feature>", elements));
-    }
-
-    /** Waits until Karaf has installed these features, and uninstalled the others that are no boot features. */
-    void provision(List<String> features) throws IOException {
-        int start = log().length();
-        listFeatures(features);
         until("Karaf provisions " + features, () -> PROVISIONED.matcher(log()).find(start));
     }
 

@@ -168,7 +168,11 @@ class KarafIT {
         karaf.kill();
         karaf.edit(
                 "etc/org.apache.karaf.features.cfg", text -> text.replace("featuresBoot = rmqtt,", "featuresBoot ="));
-        karaf.start("clean");
+        // Karaf can fail to install its boot features while it deploys a file.
+        Files.delete(karaf.home().resolve("deploy/echo.jar"));
+        Files.delete(karaf.home().resolve("deploy/site.xml"));
+        karaf.startClean();
+        karaf.provision(GROUPS);
 
         assertQueued("cleaned", acknowledged);
         karaf.get("/plugins/1");
