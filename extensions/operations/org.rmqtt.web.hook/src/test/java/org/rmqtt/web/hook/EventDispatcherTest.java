@@ -23,7 +23,10 @@ class EventDispatcherTest {
 
         hooks.close();
 
-        assertThat(selector.join(minute)).as("%s has ended", selector).isTrue();
-        Reference.reachabilityFence(hooks);
+        try {
+            assertThat(selector.join(minute)).as("%s has ended", selector).isTrue();
+        } finally {
+            Reference.reachabilityFence(hooks);
+        }
     }
 }
