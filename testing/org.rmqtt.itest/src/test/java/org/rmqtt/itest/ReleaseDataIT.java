@@ -31,6 +31,8 @@ import org.rmqtt.test.support.Await;
 @Tag("long")
 class ReleaseDataIT {
     private static final List<String> QUEUED = List.of("stopped 1", "stopped 2", "killed 1", "killed 2");
+    private static final int PUBACK = 4;
+    private static final int PUBCOMP = 7;
     private static final int DUP = 0b1000;
     private static final int BANNED = 0x8A;
 
@@ -81,7 +83,7 @@ class ReleaseDataIT {
                             .containsExactlyInAnyOrderElementsOf(QUEUED);
                 }
                 for (String run : RUNS) {
-                    checkSessions(broker, run);
+                    checkSessions(broker, run, mode.equals("backup") ? ReleaseDataIT::takeRestored : Peer::take);
                     checkDelayedMessage(broker, run);
                     assertThat(Peer.of(5, "banned-" + run)
                                     .refused(broker.port())
@@ -102,7 +104,7 @@ class ReleaseDataIT {
         }
     }
 
-    private static void checkSessions(BrokerProcess broker, String run) throws IOException {
+    private static void checkSessions(BrokerProcess broker, String run, Receiver receiver) throws IOException {
         try (Peer publisher = ReleaseData.connect(broker, "publisher-" + run);
                 Peer subscriber = ReleaseData.connect(broker, "subscriber-" + run)) {
             assertThat(List.of(publisher, subscriber)).allMatch(Peer::sessionPresent);
@@ -112,12 +114,31 @@ class ReleaseDataIT {
             publisher.ack(PUBREL, UNRELEASED_PACKET_ID, 0);
             publisher.publish("queued/" + run, 1, "new");
 
-            assertThat(subscriber.take()).returns("in flight", Delivery::text).returns(true, Delivery::isDup);
-            Delivery queued = subscriber.take();
+            assertThat(receiver.take(subscriber))
+                    .returns("in flight", Delivery::text)
+                    .returns(true, Delivery::isDup);
+            Delivery queued = receiver.take(subscriber);
             assertThat(queued.text()).isEqualTo(run + " 1");
             assertThat(queued.props().text(Props.CONTENT_TYPE)).isEqualTo("text/plain");
-            assertThat(take(subscriber, 2)).containsExactly(run + " 2", "new");
+            assertThat(receiver.take(subscriber).text()).isEqualTo(run + " 2");
+            assertThat(receiver.take(subscriber).text()).isEqualTo("new");
         }
+    }
+
+    private interface Receiver {
+        Delivery take(Peer subscriber) throws IOException;
+    }
+
+    /** A restored session also sends PUBREL for each packet identifier before its first use. */
+    private static Delivery takeRestored(Peer subscriber) throws IOException {
+        var packet = subscriber.raw().read();
+        while (packet.type() == PUBREL) {
+            subscriber.ack(PUBCOMP, packet.shortAt(0), 0);
+            packet = subscriber.raw().read();
+        }
+        Delivery delivery = subscriber.decode(packet);
+        subscriber.ack(delivery.qos() == 1 ? PUBACK : PUBREC, delivery.id(), 0);
+        return delivery;
     }
 
     /** Whether the message is due depends on the machine's date. */
