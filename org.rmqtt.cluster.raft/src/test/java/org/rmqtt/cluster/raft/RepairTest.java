@@ -9,8 +9,10 @@ import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Transfers;
@@ -125,6 +127,28 @@ class RepairTest {
             Member member = cluster.get(1);
             member.log.submit(new byte[] {13}, failure -> {});
             until("it is down", () -> member.node.status().reason().contains("failed to apply log entry"));
+        }
+    }
+
+    @Test
+    void aServerClosesAlthoughItsStateBreaksMeanwhile() {
+        try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
+            Member member = cluster.get(1);
+            CountDownLatch applying = new CountDownLatch(1);
+            member.state.beforeApply = () -> {
+                applying.countDown();
+                until(
+                        "the server waits for its applier",
+                        () -> Thread.getAllStackTraces().values().stream()
+                                .flatMap(Arrays::stream)
+                                .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin")));
+            };
+            member.log.submit(new byte[] {13}, failure -> {});
+            HashList.await(applying);
+
+            Thread stop = Thread.ofPlatform().daemon().start(() -> cluster.stop(1));
+
+            until("the node has stopped", () -> !stop.isAlive());
         }
     }
 

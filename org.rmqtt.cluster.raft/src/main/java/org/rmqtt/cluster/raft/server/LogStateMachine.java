@@ -155,12 +155,16 @@ final class LogStateMachine extends BaseStateMachine {
         return entry == null ? null : TermIndex.valueOf(entry);
     }
 
+    /**
+     * Never throws: if the server is closing already, Ratis 3.3 would spin forever. A broken state skips all entries until the server is
+     * closed.
+     */
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext context) {
         LogEntryProto entry = context.getLogEntry();
         TermIndex at = TermIndex.valueOf(entry);
         if (replica.broken() != null) {
-            return CompletableFuture.failedFuture(new IllegalStateException(replica.broken()));
+            return CompletableFuture.completedFuture(Message.EMPTY);
         }
         try {
             if (isNew(at)) {
@@ -174,7 +178,7 @@ final class LogStateMachine extends BaseStateMachine {
         } catch (RuntimeException e) {
             replica.breakDown("failed to apply log entry " + at.getIndex() + ": " + e);
             LOG.error("Raft state machine stopped: {}; client connections stay open", replica.broken(), e);
-            throw e;
+            return CompletableFuture.failedFuture(e);
         }
         updateLastAppliedTermIndex(at);
         return CompletableFuture.completedFuture(Message.EMPTY);
@@ -193,6 +197,9 @@ final class LogStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        if (replica.broken() != null) {
+            return;
+        }
         TermIndex at = TermIndex.valueOf(term, index);
         if (isNew(at)) {
             replica.last(at);
@@ -224,7 +231,9 @@ final class LogStateMachine extends BaseStateMachine {
     /** A read index has been reached; there is nothing to read here. */
     @Override
     public CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.completedFuture(Message.EMPTY);
+        return replica.broken() == null
+                ? CompletableFuture.completedFuture(Message.EMPTY)
+                : CompletableFuture.failedFuture(new IllegalStateException(replica.broken()));
     }
 
     // ---- snapshots
