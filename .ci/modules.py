@@ -61,7 +61,7 @@ def link_into(repository: Path) -> None:
         directory.mkdir(parents=True)
         built = {file.name: file for file in (ROOT / module / "target").glob(f"{artifact}-{version}*")}
         for name, file in ({f"{artifact}-{version}.pom": ROOT / module / "pom.xml"} | built).items():
-            (directory / name).symlink_to(file)
+            (directory / name).hardlink_to(file)
 
 
 def with_test_class(name: str) -> dict[str, str]:
