@@ -37,7 +37,6 @@ class DataFormatsIT {
             "PluginProject",
             "PrivateFiles",
             "StoreFile",
-            "ServiceLoaderCalls",
             "JarCache",
             "ShellFile",
             "LogFile",
