@@ -38,15 +38,13 @@ public interface NodeConfig {
      * What to do about one of the {@link #newSettings}.
      *
      * @param values the only values to remove, in TOML syntax; empty if the whole key is meant
-     * @param isInherited always false
-     * @param onlyFor always empty
      */
-    record RollbackStep(Setting setting, List<String> values, boolean isInherited, String onlyFor) {}
+    record RollbackStep(Setting setting, List<String> values) {}
 
     /** The {@link #newSettings} with their remedies. */
     default List<RollbackStep> rollbackSteps() {
         return newSettings().stream()
-                .map(setting -> new RollbackStep(setting, List.of(), false, ""))
+                .map(setting -> new RollbackStep(setting, List.of()))
                 .toList();
     }
 

@@ -31,14 +31,6 @@ public interface ScopeLog {
     /** As {@link SettingsLog#isAvailable}. */
     boolean isAvailable();
 
-    /**
-     * Always false.
-     *
-     * @deprecated every cluster that serves clients has a cluster configuration
-     */
-    @Deprecated
-    boolean isUnsupported();
-
     /** What this node has applied so far. */
     Snapshot read(String scope);
 

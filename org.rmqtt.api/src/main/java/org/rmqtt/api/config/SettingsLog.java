@@ -41,16 +41,6 @@ public interface SettingsLog {
     /** Whether the node is a member of a Raft cluster. */
     boolean isAvailable();
 
-    /**
-     * Always false.
-     *
-     * @deprecated every cluster that serves clients has a cluster configuration
-     */
-    @Deprecated
-    default boolean isUnsupported() {
-        return false;
-    }
-
     /** The latest version that this node has received; 0 before the first change. */
     long version();
 

@@ -3,7 +3,7 @@
  * [1.0,2.0)}; org.rmqtt.config alone implements {@link org.rmqtt.api.config.KeyCatalog}.
  */
 @Export
-@Version("1.13.1")
+@Version("1.14.0")
 package org.rmqtt.api.config;
 
 import org.osgi.annotation.bundle.Export;

@@ -135,16 +135,6 @@ public final class FailurePolicy {
         setBackoff(minBackoff, maxBackoff);
     }
 
-    /**
-     * Ignores {@code memory}.
-     *
-     * @deprecated use the constructor without it
-     */
-    @Deprecated
-    public FailurePolicy(long minBackoff, long maxBackoff, long memory, RandomGenerator random) {
-        this(minBackoff, maxBackoff, random);
-    }
-
     /** Changes the backoff of future failures. */
     public void setBackoff(long min, long max) {
         if (min < 0 || max < min) {
@@ -179,14 +169,6 @@ public final class FailurePolicy {
         receiver.failures = 0;
         setWorking(receiver, true);
     }
-
-    /**
-     * Has no effect.
-     *
-     * @deprecated remove the call
-     */
-    @Deprecated
-    public void unreliable(long now) {}
 
     /** Whether there is evidence against a message, or has been at one of its failures. */
     public boolean isAccused(Attempts message) {

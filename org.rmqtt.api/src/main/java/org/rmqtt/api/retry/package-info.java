@@ -1,6 +1,6 @@
 /** The failure policy that work queues and bridges share. */
 @Export
-@Version("1.1.1")
+@Version("1.1.0")
 package org.rmqtt.api.retry;
 
 import org.osgi.annotation.bundle.Export;

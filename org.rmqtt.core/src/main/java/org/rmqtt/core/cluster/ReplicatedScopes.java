@@ -43,12 +43,6 @@ public final class ReplicatedScopes implements ScopeLog {
     }
 
     @Override
-    @Deprecated
-    public boolean isUnsupported() {
-        return false;
-    }
-
-    @Override
     public Snapshot read(String scope) {
         String prefix = scope + "/";
         Map<String, Entry> entries = replica.with(state -> state.settings().entries(prefix));

@@ -79,7 +79,7 @@ public final class NewKeys {
             List<String> values = isNewKey ? List.of() : newValues(value, rules);
             if (isNewKey || !values.isEmpty()) {
                 Setting source = new Setting(setting.plugin(), key, value, List.of());
-                found.add(new Found(new RollbackStep(source, values, false, "")));
+                found.add(new Found(new RollbackStep(source, values)));
             }
         }
         return found;

@@ -2,8 +2,6 @@ package org.rmqtt.itest.arch;
 
 import aQute.bnd.classfile.Attribute;
 import aQute.bnd.classfile.ClassFile;
-import aQute.bnd.classfile.DeprecatedAttribute;
-import aQute.bnd.classfile.ElementInfo;
 import aQute.bnd.classfile.FieldInfo;
 import aQute.bnd.classfile.MemberInfo;
 import aQute.bnd.classfile.MethodInfo;
@@ -28,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.JarInputStream;
@@ -135,12 +132,12 @@ final class ApiSurface {
 
     /** The exported packages of this project, as one bundle. */
     Jar current() throws IOException {
-        return bundle(ownExports, element -> true);
+        return bundle(ownExports);
     }
 
     /**
-     * What a release promises. Deprecated types and members are left out, so that the next release can remove them. So is a package
-     * that is exported for friends only, unless an optional jar imports it: users continue to run the optional jars of the previous release.
+     * What a release promises. A package that is exported for friends only is left out, unless an optional jar imports it: users
+     * continue to run the optional jars of the previous release.
      */
     Jar baseline(List<Path> optionalJars) throws Exception {
         Parameters required = new Parameters();
@@ -166,7 +163,7 @@ final class ApiSurface {
             Version version = Version.parseVersion(attributes.getVersion());
             required.add(name, version("[" + version + "," + (version.getMajor() + 1) + ")"));
         });
-        Jar baseline = bundle(promised, element -> !isDeprecated(element));
+        Jar baseline = bundle(promised);
         baseline.getManifest().getMainAttributes().putValue(REQUIRED, required.toString());
         return baseline;
     }
@@ -177,19 +174,7 @@ final class ApiSurface {
         return attributes;
     }
 
-    /** A nested type is deprecated with the type that encloses it. */
-    private boolean isDeprecated(ElementInfo element) {
-        if (Stream.of(element.attributes).anyMatch(DeprecatedAttribute.class::isInstance)) {
-            return true;
-        }
-        if (element instanceof ClassFile type && type.this_class.contains("$")) {
-            ClassFile outer = classes.get(type.this_class.substring(0, type.this_class.lastIndexOf('$')));
-            return outer != null && isDeprecated(outer);
-        }
-        return false;
-    }
-
-    private Jar bundle(Parameters packages, Predicate<ElementInfo> isIncluded) throws IOException {
+    private Jar bundle(Parameters packages) throws IOException {
         Parameters own = new Parameters();
         packages.forEach((name, attributes) -> {
             if (name.startsWith(OURS) && !name.equals(GENERATED)) {
@@ -209,12 +194,11 @@ final class ApiSurface {
         Deque<ClassFile> pending = new ArrayDeque<>(classes.values().stream()
                 .filter(type -> own.containsKey(packageOf(type.this_class)))
                 .filter(type -> Modifier.isPublic(type.access) || type.this_class.endsWith("/package-info"))
-                .filter(isIncluded)
                 .toList());
         for (ClassFile type = pending.poll(); type != null; type = pending.poll()) {
             jar.putResource(
                     type.this_class + ".class",
-                    new EmbeddedResource(withoutCode(type, isIncluded).write(), 0));
+                    new EmbeddedResource(withoutCode(type).write(), 0));
             // a public class offers the members that it inherits from a package-private one
             Stream.concat(Stream.of(type.super_class), Stream.of(type.interfaces))
                     .filter(name -> classes.containsKey(name) && jar.getResource(name + ".class") == null)
@@ -223,7 +207,7 @@ final class ApiSurface {
         return jar;
     }
 
-    private static ClassFile withoutCode(ClassFile type, Predicate<ElementInfo> isIncluded) {
+    private static ClassFile withoutCode(ClassFile type) {
         return new ClassFileBuilder(
                         type.access,
                         type.major_version,
@@ -234,12 +218,10 @@ final class ApiSurface {
                 .attributes(kept(type.attributes))
                 .fields(Stream.of(type.fields)
                         .filter(ApiSurface::isVisible)
-                        .filter(isIncluded)
                         .map(field -> new FieldInfo(field.access, field.name, field.descriptor, kept(field.attributes)))
                         .toList())
                 .methods(Stream.of(type.methods)
                         .filter(ApiSurface::isVisible)
-                        .filter(isIncluded)
                         .map(method ->
                                 new MethodInfo(method.access, method.name, method.descriptor, kept(method.attributes)))
                         .toList())

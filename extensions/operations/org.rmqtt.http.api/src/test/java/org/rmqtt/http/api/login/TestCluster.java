@@ -289,12 +289,6 @@ final class TestCluster {
         }
 
         @Override
-        @Deprecated
-        public boolean isUnsupported() {
-            return false;
-        }
-
-        @Override
         public Snapshot read(String scope) {
             return scope(applied, scope);
         }
