@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.test.support.Await;
 
 /** Faulty devices loop on one node. Every node must keep serving other clients, and any node must name the devices. */
 final class GreedyStep {
@@ -46,6 +47,10 @@ final class GreedyStep {
     private void overload() throws Exception {
         try (Peer flooder = node.login(Peer.of(4, prefix + "flood"), "globex");
                 Peer subscriber = node.login(Peer.of(4, prefix + "subscribe"), "globex")) {
+            // They are throttled, so on a busy machine their replies take longer than those of other clients.
+            for (Peer greedy : List.of(flooder, subscriber)) {
+                greedy.raw().patience((int) Await.TIMEOUT.toMillis());
+            }
             repeat(() -> flood(flooder));
             repeat(() -> churn(subscriber));
             repeat(() -> assertThat(node.tryLogin(prefix + "password", Production.user("globex"), "outdated"))
