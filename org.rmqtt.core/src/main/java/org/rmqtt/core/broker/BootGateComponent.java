@@ -57,7 +57,8 @@ public final class BootGateComponent implements BootGate {
 
     @Override
     public synchronized void open(Set<String> waiting) {
-        if (!opened) {
+        // A shutdown stops the plug-ins that the start waits for, which also ends that wait.
+        if (!opened && !holder.broker().isShuttingDown()) {
             opened = true;
             if (!waiting.isEmpty()) {
                 holder.broker().cluster().waitForCluster(true);

@@ -502,6 +502,10 @@ public final class Broker implements AutoCloseable {
         events.drain();
     }
 
+    boolean isShuttingDown() {
+        return limits.isShuttingDown();
+    }
+
     /** Disconnects everybody and waits until they are told; at a shutdown nobody else is let in. */
     public void closeClients(ReasonCode reason) {
         CompletableFuture<Void> told = clients.disconnect(reason);

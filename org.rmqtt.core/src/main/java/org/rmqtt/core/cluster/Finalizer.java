@@ -265,6 +265,8 @@ public final class Finalizer implements AlarmSource {
         int level = level();
         if (level >= BrokerState.LEVEL) {
             return view(level, -1, "");
+        } else if (level < rollbackLevel) {
+            return view(level, -1, "this node does not serve clients at this level; its log says what it waits for");
         } else if (isStandalone()) {
             String obstacle = peerObstacle.get();
             return view(level, obstacle.isEmpty() ? countdown.leftMillis() : -1, obstacle);
