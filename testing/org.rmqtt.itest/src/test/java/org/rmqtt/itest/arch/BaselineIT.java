@@ -9,6 +9,7 @@ import aQute.bnd.osgi.Jar;
 import aQute.bnd.osgi.Processor;
 import aQute.bnd.service.diff.Delta;
 import aQute.bnd.service.diff.Diff;
+import aQute.bnd.service.diff.Type;
 import aQute.bnd.version.VersionRange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -123,8 +124,9 @@ class BaselineIT {
             violations.add(path + " (" + diff.getType() + " " + diff.getDelta() + ")");
             return;
         }
-        List<? extends Diff> causes =
-                diff.getChildren().stream().filter(BaselineIT::isBreaking).toList();
+        List<? extends Diff> causes = diff.getChildren().stream()
+                .filter(child -> isBreaking(child) && child.getType() != Type.VERSION)
+                .toList();
         if (causes.isEmpty()) {
             List<String> changed = diff.getChildren().stream()
                     .filter(child -> child.getDelta() != Delta.UNCHANGED)
