@@ -130,6 +130,7 @@ class HttpTlsIT {
     }
 
     @Test
+    @Tag("soak")
     void itIsThereFromTheStart() throws Exception {
         X509Bundle certificate = Certificates.AUTHORITY.server();
         try (BrokerProcess broker = BrokerProcess.in(directory)

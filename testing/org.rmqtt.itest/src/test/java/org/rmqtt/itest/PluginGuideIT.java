@@ -105,6 +105,7 @@ class PluginGuideIT {
     }
 
     @Test
+    @Tag("soak")
     void aLibraryIsEmbeddedWithItsDependenciesAndAMissingOneFailsTheBuild() throws Exception {
         try (Terminal terminal = terminal("central")) {
             terminal.run("\"$RMQTTD\" new-plugin pool");

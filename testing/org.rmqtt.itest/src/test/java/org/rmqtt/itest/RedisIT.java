@@ -130,6 +130,7 @@ class RedisIT extends RestartIT {
     }
 
     @Test
+    @Tag("soak")
     void writesAllAnewWhenRedisHasLostIt() throws Exception {
         try (BrokerProcess broker = broker().start()) {
             subscribeAndLeave(broker.port(), "absent", "lost");
@@ -155,6 +156,7 @@ class RedisIT extends RestartIT {
 
     /** Listeners stay closed until it is there: nobody is to find an empty broker. */
     @Test
+    @Tag("soak")
     void startsWithoutRedisAndWaitsForIt() throws Exception {
         redis.kill();
         try (BrokerProcess broker =

@@ -112,6 +112,7 @@ class ServerIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0", "-Xshare:off"})
+    @Tag("soak")
     void theScriptStartsAJvmThatCannotWriteAClassArchive(String option) throws Exception {
         try (BrokerProcess broker =
                 withArchive().environment("RMQTT_JAVA_OPTS", option).start()) {
@@ -151,6 +152,7 @@ class ServerIT {
     }
 
     @Test
+    @Tag("soak")
     void aNodeThatBecameClusteredAtRunTimeWritesNoClassArchive() throws Exception {
         Path old = Files.writeString(directory.resolve("rmqtt.jar.1.17.0.1.jsa"), "of a jar that was here before");
         try (BrokerProcess node = withArchive()

@@ -66,6 +66,7 @@ class LinkRevocationIT {
     }
 
     @Test
+    @Tag("soak")
     void onAClusterNode() throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)
                 .withoutFailureDetection()

@@ -106,6 +106,7 @@ class RecipesIT {
     }
 
     @Test
+    @Tag("soak")
     void anIdentityProvider() throws Exception {
         try (IdentityServer server = new IdentityServer();
                 BrokerProcess broker =
@@ -118,6 +119,7 @@ class RecipesIT {
     }
 
     @Test
+    @Tag("soak")
     void aService() throws Exception {
         String[] files = Certificates.AUTHORITY.files(directory).stream()
                 .map(quoted -> quoted.replace("\"", ""))
@@ -139,6 +141,7 @@ class RecipesIT {
     }
 
     @Test
+    @Tag("soak")
     void tenants() throws Exception {
         try (IdentityServer server = new IdentityServer();
                 BrokerProcess broker = cook("A prefix per customer", "https://login.example.com", server.url());

@@ -201,6 +201,7 @@ class SharedConfigIT {
     }
 
     @Test
+    @Tag("soak")
     void theDashboardChangesAllNodesAndRollsBack() throws Exception {
         try (Browser browser = new Browser(
                 BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"),

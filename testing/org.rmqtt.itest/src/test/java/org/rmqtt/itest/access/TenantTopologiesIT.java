@@ -166,6 +166,7 @@ class TenantTopologiesIT {
     }
 
     @Test
+    @Tag("soak")
     void sparkplugCertificatesStayInTheTenant() throws Exception {
         String birth = "spBv1.0/plant/NBIRTH/edge";
         String certificate = "$sparkplug/certificates/" + birth;

@@ -23,7 +23,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Peer;
 
 /** An edit of a link, a grant or a bridge is in effect on all nodes when the API responds. The other side is offline. */
-@Tag("long")
+@Tag("soak")
 class BridgeEditsIT {
     private static final String BRIDGES = "rmqtt-bridge-egress-mqtt";
     private static final int NODES = 3;

@@ -137,6 +137,7 @@ server.serve_forever()
     }
 
     @Test
+    @Tag("soak")
     void aClusterForms() throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(folder, 2).named(hosts()).startAll();
                 Client here = Client.clean("here", nodes.port(1));

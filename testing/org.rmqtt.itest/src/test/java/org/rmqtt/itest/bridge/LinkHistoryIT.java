@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.test.support.Seeds;
 
 /** Linked sites go through subscriptions, retained writes, outages, restarts and edits in a seeded order. */
-@Tag("long")
+@Tag("soak")
 @Execution(ExecutionMode.SAME_THREAD)
 class LinkHistoryIT {
 

@@ -18,7 +18,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
 /** Retained messages across a link whose grant has a prefix within a tenant. The hub's clients connect to that tenant. */
-@Tag("long")
+@Tag("soak")
 @Execution(ExecutionMode.SAME_THREAD)
 class LinkRetainedIT {
     private static final String BOTH = "'t/#'";

@@ -68,6 +68,7 @@ class LinkRoutesIT {
     }
 
     @Test
+    @Tag("soak")
     void editsRefusalsAndAReusedNameAreReported(@TempDir Path directory) throws Exception {
         try (LinkProxy proxy = new LinkProxy(Duration.ZERO);
                 Bridged hub = new Bridged(directory.resolve("hub"));

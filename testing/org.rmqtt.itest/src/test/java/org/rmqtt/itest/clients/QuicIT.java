@@ -119,6 +119,7 @@ class QuicIT {
     }
 
     @Test
+    @Tag("soak")
     void withoutTheNativeLibraryTheListenerSaysSoAndTheOthersWork(@TempDir Path directory) throws Exception {
         try (BrokerProcess other = listener(
                                 BrokerProcess.in(directory), "foreign", Certificates.AUTHORITY.files(directory))

@@ -83,6 +83,7 @@ class BroadcastIT {
     }
 
     @Test
+    @Tag("soak")
     void anAlarmNamesTheNodeAndTheKeyThatDiffer() throws Exception {
         try (BrokerProcess one = start(1);
                 BrokerProcess two = start(2)) {

@@ -46,6 +46,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aListWithAnIdTwiceEndsNothingAndIsNamed() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         nodes.key("raft_peer_addrs", "[\"1@127.0.0.1:6003\", \"1@127.0.0.1:6004\"]")
@@ -56,6 +57,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void portsInUseAreNamedAndTakenWhenTheyAreFree() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         try (ServerSocket raft = occupy(nodes.raftPort(1))) {

@@ -59,6 +59,7 @@ class DisasterIT {
     }
 
     @Test
+    @Tag("soak")
     void aBackUpBringsSessionsBackAndKeepsThoseThatAreConnected() throws Exception {
         nodes = new ClusterNodes(directory, 1).startAll();
         String backup = directory.resolve("backup").toString();

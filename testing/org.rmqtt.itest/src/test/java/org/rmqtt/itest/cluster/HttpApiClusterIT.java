@@ -421,6 +421,7 @@ class HttpApiClusterIT {
 
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("soak")
     void loginsWorkOnAllNodesAndEndOnANodeThatWasOffline() throws Exception {
         String first = Visitor.url(nodes.node(1));
         String second = Visitor.url(nodes.node(2));

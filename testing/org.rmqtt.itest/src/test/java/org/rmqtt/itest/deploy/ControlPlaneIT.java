@@ -148,6 +148,7 @@ class ControlPlaneIT {
 
     @ParameterizedTest
     @CsvSource({"3, 3", "3, 4", "4, 4"})
+    @Tag("soak")
     void thePreviousChartUpgradesAndRollsBack(int installer, int helm) throws Exception {
         Namespace namespace = new Namespace(plane, "---");
         namespace.helm(installer, "install rmqtt previous/run/helm/rmqtt");
@@ -171,6 +172,7 @@ class ControlPlaneIT {
     }
 
     @Test
+    @Tag("soak")
     void aVariableThatThePreviousChartHadTwiceSurvivesTheUpgrade() throws Exception {
         Namespace namespace = new Namespace(plane, "---");
         namespace.helm(3, "install rmqtt previous/run/helm/rmqtt " + ZONE);
@@ -180,6 +182,7 @@ class ControlPlaneIT {
     }
 
     @Test
+    @Tag("soak")
     void thePreviousManifestUpgrades() throws Exception {
         Namespace namespace = new Namespace(plane, "---");
         namespace.kubectl("apply -f previous/run/kubernetes.yaml");

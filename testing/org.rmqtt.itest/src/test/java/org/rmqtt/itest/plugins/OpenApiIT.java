@@ -71,6 +71,7 @@ class OpenApiIT {
     }
 
     @Test
+    @Tag("soak")
     void inTypeScript() throws Exception {
         Path work = Scripts.installed();
         Tools.run(work, "node", "node_modules/.bin/openapi-typescript", description.toString(), "-o", "api.d.mts");

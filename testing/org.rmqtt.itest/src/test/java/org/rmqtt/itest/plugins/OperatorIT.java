@@ -26,7 +26,7 @@ import org.rmqtt.test.support.Await;
 import org.rmqtt.test.support.load.HeavyLoad;
 
 /** An operator's jobs in a real browser, on three nodes with 500 clients. Pictures of all pages are kept in {@code target/pictures}. */
-@Tag("long")
+@Tag("soak")
 @HeavyLoad
 class OperatorIT {
     private static final String SLOW = "slow-consumer";

@@ -12,7 +12,7 @@ import org.rmqtt.test.support.Await;
 import org.rmqtt.test.support.load.HeavyLoad;
 
 /** The guide from one node to three and back, under traffic. It does not judge waiting times. */
-@Tag("long")
+@Tag("soak")
 @HeavyLoad
 class GrowthIT {
     @Test

@@ -21,16 +21,13 @@ class RehearsalIT {
 
     @Test
     void aSecuredClusterSurvivesItsOperatorAndARestore() throws Exception {
-        play(List.of(
-                "greedy-clients",
-                "set-by-shell",
-                "toggle-plugin",
-                "delete-bridge",
-                "edit-listener",
-                "sighup",
-                "update-topic-tree",
-                "spread-over-zones",
-                "restore"));
+        play(List.of("set-by-shell", "update-topic-tree", "spread-over-zones", "restore"));
+    }
+
+    @Test
+    @Tag("soak")
+    void aSecuredClusterSurvivesGreedyClientsAndEdits() throws Exception {
+        play(List.of("greedy-clients", "toggle-plugin", "delete-bridge", "edit-listener", "sighup", "restore"));
     }
 
     @Test
