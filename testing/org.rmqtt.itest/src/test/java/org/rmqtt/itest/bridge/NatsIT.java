@@ -272,6 +272,7 @@ authorization { users = [{nkey: %s}, {user: anna, password: hers-alone}] }
     }
 
     @Test
+    @Tag("soak")
     void anMqttBridgeWorksBothWaysWithItsServerWhichHasNoQos2() throws Exception {
         int mqtt = BrokerProcess.freePort();
         Files.writeString(

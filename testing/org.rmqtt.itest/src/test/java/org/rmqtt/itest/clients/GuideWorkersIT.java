@@ -173,6 +173,7 @@ class GuideWorkersIT {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("soak")
     void aWrongPasswordIsReported(Language language) throws Exception {
         Process worker = logIn(language, "wrong");
 
@@ -182,6 +183,7 @@ class GuideWorkersIT {
     }
 
     @Test
+    @Tag("soak")
     void aJobMayOutlastTheKeepAlive() throws Exception {
         // larger than a pipe, so the job lasts until the test reads it
         String job = PADDING.repeat(300);

@@ -214,6 +214,7 @@ class JarUploadIT {
     }
 
     @Test
+    @Tag("soak")
     void theDashboardExplainsABrokenUpdateAndRollsItBack() throws Exception {
         assertChanged(first.upload("/jars", jar("rmqtt-page", "1.0.0", 1)), 2);
         awaitRunning("rmqtt-page", "1.0.0");

@@ -178,6 +178,7 @@ class OpenTelemetryIT {
     }
 
     @Test
+    @Tag("soak")
     void aCollectorThatIsAwayIsSaidOnceAndSoIsItsReturn() throws Exception {
         String away = "failed to export metrics";
         collector.answer(503);
