@@ -329,9 +329,8 @@ class SharedConfigIT {
                 .contains("quorum");
         assertThat(api(1).get("/users").text()).doesNotContain("pump");
         assertThat(api(1).get("/bans").text()).contains("thief");
-        assertThat(api(1).get("/cluster/update").text())
-                .contains("users/pump is not committed")
-                .doesNotContain("the rollback check of");
+        assertThat(api(1).get("/cluster/update").object().getAsJsonArray("warnings"))
+                .isEmpty();
         api(1).await("/alarms", answer -> alarms(answer).contains("revocation of users/pump"));
 
         assertThat(api(1).call("DELETE", LINKS + "plant", null).text()).contains("\"pending\":true");
