@@ -11,13 +11,15 @@ import java.util.Objects;
  * @param local the address that the client connected to
  * @param certificate the client's certificate, or null if it showed none
  * @param policy the settings of the listener when the connection was accepted
+ * @param isRelayed whether the peer acts for someone else: it is a proxy, or a browser that shows a page of another site
  */
 public record ConnectionInfo(
         String listener,
         InetSocketAddress remote,
         InetSocketAddress local,
         ClientCertificate certificate,
-        ConnectionPolicy policy) {
+        ConnectionPolicy policy,
+        boolean isRelayed) {
 
     /** The listener of the feeds and publishers of plug-ins, which have no socket. */
     public static final String INNER = "inner";
@@ -28,6 +30,26 @@ public record ConnectionInfo(
         Objects.requireNonNull(remote, "remote");
         Objects.requireNonNull(local, "local");
         Objects.requireNonNull(policy, "policy");
+    }
+
+    /** A connection that is not relayed. */
+    public ConnectionInfo(
+            String listener,
+            InetSocketAddress remote,
+            InetSocketAddress local,
+            ClientCertificate certificate,
+            ConnectionPolicy policy) {
+        this(listener, remote, local, certificate, policy, false);
+    }
+
+    /** The same connection with another policy. */
+    public ConnectionInfo withPolicy(ConnectionPolicy newPolicy) {
+        return new ConnectionInfo(listener, remote, local, certificate, newPolicy, isRelayed);
+    }
+
+    /** Whether the client is a program on the broker's own machine. A loopback address alone does not show that. */
+    public boolean isLocal() {
+        return !isRelayed && remote.getAddress() != null && remote.getAddress().isLoopbackAddress();
     }
 
     /** The client's address as {@code ip:port}. */

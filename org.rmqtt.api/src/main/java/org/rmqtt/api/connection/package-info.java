@@ -7,7 +7,7 @@
  */
 @Export
 // not 1.2, which transports of others would not resolve against
-@Version("1.7.0")
+@Version("1.8.0")
 package org.rmqtt.api.connection;
 
 import org.osgi.annotation.bundle.Export;

@@ -46,16 +46,33 @@ public sealed interface AuthDecision {
      *
      * @param superuser no authoriser is asked for it
      * @param grant what else holds for this connection
+     * @param username replaces the user name of the CONNECT, or null to keep that
+     * @param isUsernameVerified whether the authenticator vouches for the resulting user name
      */
-    record Allow(boolean superuser, Grant grant) implements AuthDecision {
+    record Allow(boolean superuser, Grant grant, String username, boolean isUsernameVerified) implements AuthDecision {
         /** The grant is not null. */
         public Allow {
             Objects.requireNonNull(grant, "grant");
         }
 
+        /** Vouches for the user name of the CONNECT. */
+        public Allow(boolean superuser, Grant grant) {
+            this(superuser, grant, null, true);
+        }
+
         /** Without attributes, end and rules. */
         public Allow(boolean superuser) {
             this(superuser, Grant.NONE);
+        }
+
+        /** Admits the client under a verified user name, whatever its CONNECT has. */
+        public Allow withUsername(String verified) {
+            return new Allow(superuser, grant, Objects.requireNonNull(verified, "verified"), true);
+        }
+
+        /** Admits the client without vouching for the user name of its CONNECT, so that no rule grants access by it. */
+        public Allow withUnverifiedUsername() {
+            return new Allow(superuser, grant, null, false);
         }
     }
 

@@ -42,6 +42,6 @@ public interface Authenticator {
      * @return what it would say to its CONNECT now, as far as it can tell at once and without the password
      */
     default AuthDecision review(ClientInfo client, boolean letIn) {
-        return letIn ? new AuthDecision.Allow(client.superuser(), client.grant()) : AuthDecision.UNKNOWN;
+        return letIn ? client.admission() : AuthDecision.UNKNOWN;
     }
 }

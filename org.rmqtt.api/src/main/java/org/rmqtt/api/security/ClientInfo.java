@@ -10,12 +10,13 @@ import org.rmqtt.api.overload.ClientSource;
  * A connected client, as plug-ins see it.
  *
  * @param clientId the Client Identifier; the assigned one if the client sent none
- * @param username the user name, or null
+ * @param username the user name, or null. It may be only the client's claim: grant access by {@link #verifiedUsername}
  * @param version the protocol version
  * @param superuser whether an authenticator has said that it may do everything
  * @param connection addresses, listener, certificate
  * @param grant what its authenticator has said of it
  * @param password knows the password of its CONNECT again
+ * @param isUsernameVerified false if the client was admitted without a check of its user name
  */
 public record ClientInfo(
         String clientId,
@@ -24,7 +25,20 @@ public record ClientInfo(
         boolean superuser,
         ConnectionInfo connection,
         Grant grant,
-        PasswordDigest password) {
+        PasswordDigest password,
+        boolean isUsernameVerified) {
+    /** A client whose user name, if it has one, is verified. */
+    public ClientInfo(
+            String clientId,
+            String username,
+            MqttVersion version,
+            boolean superuser,
+            ConnectionInfo connection,
+            Grant grant,
+            PasswordDigest password) {
+        this(clientId, username, version, superuser, connection, grant, password, true);
+    }
+
     /** A client without a password, of which no authenticator has said more. */
     public ClientInfo(
             String clientId, String username, MqttVersion version, boolean superuser, ConnectionInfo connection) {
@@ -33,14 +47,33 @@ public record ClientInfo(
 
     /** The same client as an authenticator has let it in. */
     public ClientInfo with(AuthDecision.Allow allow) {
-        return allow.superuser() == superuser && allow.grant().equals(grant)
-                ? this
-                : new ClientInfo(clientId, username, version, allow.superuser(), connection, allow.grant(), password);
+        String name = allow.username() == null ? username : allow.username();
+        ClientInfo admitted = new ClientInfo(
+                clientId,
+                name,
+                version,
+                allow.superuser(),
+                connection,
+                allow.grant(),
+                password,
+                allow.isUsernameVerified());
+        return admitted.equals(this) ? this : admitted;
+    }
+
+    /** The decision that leaves this admitted client as it is. */
+    public AuthDecision.Allow admission() {
+        return new AuthDecision.Allow(superuser, grant, null, isUsernameVerified);
+    }
+
+    /** The user name if an authenticator or a certificate vouches for it, and null otherwise. It is never empty. */
+    public String verifiedUsername() {
+        return isUsernameVerified && username != null && !username.isEmpty() ? username : null;
     }
 
     /** The same client under another client id. */
     public ClientInfo withClientId(String newClientId) {
-        return new ClientInfo(newClientId, username, version, superuser, connection, grant, password);
+        return new ClientInfo(
+                newClientId, username, version, superuser, connection, grant, password, isUsernameVerified);
     }
 
     /** The same client with limits that replace those of its listener. */
@@ -49,9 +82,8 @@ public record ClientInfo(
         if (policy == connection.policy()) {
             return this;
         }
-        ConnectionInfo limited = new ConnectionInfo(
-                connection.listener(), connection.remote(), connection.local(), connection.certificate(), policy);
-        return new ClientInfo(clientId, username, version, superuser, limited, grant, password);
+        ConnectionInfo limited = connection.withPolicy(policy);
+        return new ClientInfo(clientId, username, version, superuser, limited, grant, password, isUsernameVerified);
     }
 
     /** The address of the client, without its port. */

@@ -7,7 +7,7 @@
  * others: the request is refused.
  */
 @Export
-@Version("1.9.0")
+@Version("1.10.0")
 package org.rmqtt.api.security;
 
 import org.osgi.annotation.bundle.Export;

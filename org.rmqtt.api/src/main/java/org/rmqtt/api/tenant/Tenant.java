@@ -99,7 +99,8 @@ public final class Tenant {
                 client.superuser(),
                 client.connection(),
                 new Grant(attributes, grant.endMillis(), grant.rules(), lists, grant.limits(), grant.deadlineMillis()),
-                client.password());
+                client.password(),
+                client.isUsernameVerified());
     }
 
     /** Its name. */

@@ -151,7 +151,7 @@ final class AuthenticationChain {
 
     /** Asks about a connected client. It stays what it is if who has let it in is not there. One that fails changes nothing. */
     Outcome review(String letInBy) {
-        Outcome same = new Outcome(new AuthDecision.Allow(client.superuser(), client.grant()), letInBy, version);
+        Outcome same = new Outcome(client.admission(), letInBy, version);
         if (letInBy != null
                 && Arrays.stream(authenticators).noneMatch(each -> each.name().equals(letInBy))) {
             return same;

@@ -42,12 +42,7 @@ final class LinkLogin {
                 hasUser ? claimed.username() : null,
                 claimed.version(),
                 false,
-                new ConnectionInfo(
-                        connection.listener(),
-                        connection.remote(),
-                        connection.local(),
-                        connection.certificate(),
-                        forLink(connection.policy())),
+                connection.withPolicy(forLink(connection.policy())),
                 Grant.NONE,
                 hasUser ? claimed.password() : PasswordDigest.NONE);
     }
