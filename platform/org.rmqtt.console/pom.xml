@@ -11,7 +11,7 @@
   </parent>
   <artifactId>org.rmqtt.console</artifactId>
   <name>RMQTT console</name>
-  <description>Access to the Felix web console: a generated password, no default credential.</description>
+  <description>Access to the Felix web console: the node's token or a configured password, no default credential.</description>
 
   <dependencies>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version></dependency>

@@ -2,7 +2,7 @@
 // A page is a function from its query to its content; it may have `seconds` after which it is drawn anew, and `leave`.
 import { caller, get, may, prefix } from "./api.js";
 import { el, fill } from "./dom.js";
-import { identity, restorePage, signInPage, signOut } from "./login.js";
+import { followLink, identity, restorePage, signInPage, signOut } from "./login.js";
 import { menu, pages } from "./menu.js";
 import { setHosts } from "./nodes.js";
 import { strip } from "./pages/alarms.js";
@@ -87,6 +87,7 @@ function turnTo(name) {
 }
 
 async function show() {
+  await followLink();
   clearTimeout(timer);
   const mine = ++drawing;
   const [asked, query] = location.hash.slice(1).split("?", 2);
@@ -139,7 +140,7 @@ window.addEventListener("hashchange", () => {
   show();
 });
 window.addEventListener("refresh", show);
-window.addEventListener("pagehide", () => pages[current].draw.leave?.());
+window.addEventListener("pagehide", () => pages[current]?.draw.leave?.());
 setInterval(drawHealth, STRIP_MILLIS);
 setInterval(() => caller.scope && loadHosts().then(setHosts), STRIP_MILLIS);
 restorePage();

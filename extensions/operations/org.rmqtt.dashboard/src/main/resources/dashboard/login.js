@@ -2,17 +2,34 @@
 import { caller, prefix, send, token } from "./api.js";
 import { el } from "./dom.js";
 import { ask, button, field, form } from "./forms.js";
-import { link } from "./views.js";
+import { warning } from "./views.js";
 import { t } from "./words.js";
 
 const RETURN_TO = "rmqtt.return";
+const LINK = "#sign-in=";
+let linkProblem = "";
 
 export const newPassword = (name, text) => field(name, text, { type: "password", autocomplete: "new-password", minlength: 8, required: true });
 const currentPassword = () => field("password", "Password", { type: "password", autocomplete: "current-password", required: true });
 
-export async function signIn(credentials) {
+async function signIn(credentials) {
   await send("POST", "/login", credentials);
   token.set("");
+}
+
+// Uses the code of a sign-in link, if the address has one, and removes it from the address.
+export async function followLink() {
+  if (!location.hash.startsWith(LINK)) return;
+  const code = location.hash.slice(LINK.length);
+  history.replaceState(null, "", "#overview");
+  try {
+    await send("POST", "/login/link", { code });
+    token.set("");
+    caller.scope = null;
+    linkProblem = "";
+  } catch (error) {
+    linkProblem = error.status === 401 ? t("This link has expired or was already used.") : error.message;
+  }
 }
 
 export async function signOut() {
@@ -50,10 +67,12 @@ export async function signInPage(identify) {
   };
   const name = field("name", "Name", { autocomplete: "username", autocapitalize: "none", required: true });
   const card = (key, content) => el("section", { class: "card sign-in", "data-key": key }, content);
+  const hint = t("Run {0} on the broker's machine for a link that signs you in, or enter the token from the file {1} in its data directory.", "rmqttd dashboard", "admin-token");
   return [
+    Boolean(linkProblem) && warning(linkProblem),
     Boolean(sso) && card("sso", form("Sign in with single sign-on", [], singleSignOn)),
     Boolean(accounts) && card("account", form("Sign in", [name, currentPassword()], withAccount)),
-    card("token", form("Sign in", field("token", "HTTP API token", { type: "password", autocomplete: "off" }), withToken)),
+    card("token", [el("p", { class: "soft" }, hint), form("Sign in", field("token", "HTTP API token", { type: "password", autocomplete: "off" }), withToken)]),
   ];
 }
 
@@ -64,7 +83,6 @@ function changePassword() {
 
 // The part of the menu that shows who is signed in.
 export function identity(leave) {
-  if (caller.kind === "anonymous") return el("div", { class: "part" }, link(t("Create the first account"), "accounts", {}, { class: "button" }));
   if (!caller.name) return null;
   const who = el("p", { class: "who" }, el("b", {}, caller.name), el("br"), el("span", { class: "soft" }, caller.scope));
   return el("div", { class: "part" }, who, button("Sign out", leave), caller.kind === "account" && button("Change password", changePassword));

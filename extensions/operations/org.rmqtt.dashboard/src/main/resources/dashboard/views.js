@@ -36,7 +36,9 @@ export function payload(data, size = data.length) {
   return el("div", { class: "code" }, long(readable(part) + (size > part.length ? ` … (${bytes(size)})` : "")));
 }
 
-export const excerpt = (message) => payload(fromBase64(message.payload), message.bytes);
+// The scope read gets a message without its payload.
+export const excerpt = (message) =>
+  message.payload === undefined ? el("span", { class: "soft" }, t("Payloads require the scope operate.")) : payload(fromBase64(message.payload), message.bytes);
 
 const shown = (value) => (typeof value === "number" ? number(value) : typeof value === "string" ? long(value) : (value ?? "-"));
 

@@ -3,9 +3,9 @@ import { call, caller, get, withQuery } from "../api.js";
 import { time } from "../format.js";
 import { ask, button, choice, field, form, risky, tell } from "../forms.js";
 import { pagedList } from "../lists.js";
-import { newPassword, signIn } from "../login.js";
+import { newPassword } from "../login.js";
 import { SCOPES } from "./tokens.js";
-import { actions, group, heading, keyed, missing, note } from "../views.js";
+import { actions, group, heading, keyed, missing } from "../views.js";
 import { t } from "../words.js";
 
 const nameField = () => field("name", "Name", { required: true, autocomplete: "off", autocapitalize: "none" });
@@ -13,14 +13,6 @@ const nameField = () => field("name", "Name", { required: true, autocomplete: "o
 async function change(method, path, body) {
   const { errors } = await call(method, path, body);
   if (errors.length) tell(t("Unreachable nodes apply this change when it reaches them."), missing(errors));
-}
-
-async function createFirst(entered, pressed) {
-  await call("POST", "/accounts", { ...entered, scope: "administer" });
-  pressed.form.reset();
-  // from here on a request without a login is refused
-  caller.scope = null;
-  await signIn(entered);
 }
 
 function accountRow({ name, scope, changed }) {
@@ -42,13 +34,6 @@ function loginRow({ name, scope, since, until }) {
 }
 
 export async function accounts() {
-  if (caller.kind === "anonymous") {
-    return [
-      heading("Create the first account"),
-      note("It has full access. From then on, the dashboard and the HTTP API require a login or a token."),
-      form("Create", [nameField(), newPassword("password", "Password")], createFirst),
-    ];
-  }
   const [all, logins] = await Promise.all([get("/accounts"), get("/logins")]);
   const create = async (entered, pressed) => {
     if (all.some((each) => each.name === entered.name)) throw new Error(t("The account {0} already exists.", entered.name));

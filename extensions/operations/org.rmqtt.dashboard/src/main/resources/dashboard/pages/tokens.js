@@ -1,15 +1,15 @@
 // Who may use the API, and what they have changed.
-import { call, caller, get, withQuery } from "../api.js";
+import { call, get, withQuery } from "../api.js";
 import { el } from "../dom.js";
 import { time } from "../format.js";
 import { choice, field, form, risky, tell } from "../forms.js";
 import { pagedList } from "../lists.js";
 import { nodeName } from "../nodes.js";
-import { badge, group, missing, warning } from "../views.js";
+import { badge, group, missing } from "../views.js";
 import { t } from "../words.js";
 
 export const SCOPES = [
-  ["read", "read: view only"],
+  ["read", "read: view only, without payloads"],
   ["operate", "operate: also kick, ban, publish, trace"],
   ["administer", "administer: full access"],
 ];
@@ -25,7 +25,6 @@ async function revoke(name) {
 }
 
 export async function tokens() {
-  if (!caller.name) return warning(t("The API requires no authentication and accepts local requests only. To use tokens, create an account first."));
   const end = (name) => risky("Revoke", t("Revoke {0}? Requests with this token will be rejected.", name), () => revoke(name));
   const items = await get("/tokens");
   const row = (each) => [each.name, each.scope, time(each.since), each.until && time(each.until), end(each.name)];

@@ -110,6 +110,9 @@ public record DeclaredKey(
      * @throws IllegalArgumentException if it is invalid; the message says what is allowed
      */
     public Object convert(Object value) {
+        if (type instanceof ValueType.Text && !(value instanceof String) && isCredential(value)) {
+            throw new IllegalArgumentException("it must be a string; put it in quotes");
+        }
         Object converted = type.convert(value);
         for (String text : converted instanceof String[] list ? list : new String[] {converted.toString()}) {
             if (!text.isEmpty() || isList()) {
@@ -117,6 +120,16 @@ public record DeclaredKey(
             }
         }
         return converted;
+    }
+
+    /**
+     * Whether a value that is no string would become a guessable credential, such as {@code "true"}. A number may be a password, or the
+     * credential of another server in a table, because somebody else has chosen those.
+     */
+    private boolean isCredential(Object value) {
+        return value instanceof Number
+                ? !name.contains(".") && (name.endsWith("secret") || name.endsWith("token"))
+                : name.endsWith("password") || name.endsWith("secret") || name.endsWith("token");
     }
 
     /** The value in a component's property; null if it stands for the default. Some forms have a list for every key, and some files have none. */

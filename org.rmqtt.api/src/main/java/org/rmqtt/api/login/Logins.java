@@ -11,7 +11,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Logins {
     /**
-     * The operator whose login cookie a request carries. Does not block.
+     * The operator whose bearer token or login cookie a request carries. Does not block.
      *
      * @param headers gives the value of a request header, or null
      */

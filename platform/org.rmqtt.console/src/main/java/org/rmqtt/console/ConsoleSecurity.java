@@ -4,8 +4,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +30,7 @@ import org.rmqtt.api.login.LoginException;
 import org.rmqtt.api.login.Logins;
 import org.rmqtt.api.login.Operator;
 import org.rmqtt.api.operation.AuditLog;
+import org.rmqtt.support.login.AdminToken;
 import org.rmqtt.support.login.LimitExceededException;
 import org.rmqtt.support.login.SignInLimit;
 import org.slf4j.Logger;
@@ -37,8 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Guards the web console. It admits operators with the scope {@code administer}, and its own user, who does not depend on the HTTP API.
- * That user's password is generated at the first start, shown once and stored as a hash, unless one is configured. No default
- * credential works.
+ * That user's password is the node's {@link AdminToken}, unless one is configured. No default credential works.
  */
 @Component(
         name = "org.rmqtt.console",
@@ -55,7 +55,6 @@ public final class ConsoleSecurity implements SecurityProvider {
     static final String AUTHOR = "org.rmqtt.console.author";
 
     private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
-    private static final String FILE = "console.password";
     private static final String BASIC = "Basic ";
     private static final int TOO_MANY_REQUESTS = 429;
 
@@ -72,15 +71,15 @@ public final class ConsoleSecurity implements SecurityProvider {
                 name = "Password",
                 type = AttributeType.PASSWORD,
                 description =
-                        "The password of the web console. If it is empty, the password generated at the first start applies; its hash is stored in the data directory.")
+                        "The password of the web console. If it is empty, the password is the token in the file `admin-token` of the data directory.")
         @Takes
         String password() default "";
     }
 
-    private final Path file;
+    private final Path data;
     private final SignInLimit limit = new SignInLimit(System::nanoTime);
     private volatile String user;
-    private volatile ConsolePassword password;
+    private volatile String password;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile AuditLog auditLog;
@@ -88,33 +87,36 @@ public final class ConsoleSecurity implements SecurityProvider {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile Logins logins;
 
-    /** Reads the hash, or makes a password and shows it. */
+    /** Generates the node's token, since the HTTP API may not run. */
     @Activate
-    public ConsoleSecurity(BundleContext context, Map<String, Object> properties) throws IOException {
-        file = Host.dataDirectory(context).resolve(FILE);
+    public ConsoleSecurity(BundleContext context, Map<String, Object> properties) {
+        data = Host.dataDirectory(context);
         modified(properties);
+        try {
+            AdminToken.readOrCreate(data);
+        } catch (IOException e) {
+            LOG.warn("Failed to create {}: {}", data.resolve(AdminToken.FILE), e.toString());
+        }
     }
 
     @Modified
-    void modified(Map<String, Object> properties) throws IOException {
+    void modified(Map<String, Object> properties) {
         Config config = new Settings("org.rmqtt.console").as(Config.class, properties);
         user = config.user();
-        password = config.password().isEmpty() ? kept() : ConsolePassword.of(config.password());
+        password = config.password();
     }
 
-    private ConsolePassword kept() throws IOException {
-        if (Files.exists(file)) {
-            return ConsolePassword.read(file);
+    private boolean isPassword(String given) {
+        String configured = password;
+        try {
+            return (configured.isEmpty() ? AdminToken.read(data) : Optional.of(configured))
+                    .filter(expected -> MessageDigest.isEqual(
+                            given.getBytes(StandardCharsets.UTF_8), expected.getBytes(StandardCharsets.UTF_8)))
+                    .isPresent();
+        } catch (IOException e) {
+            LOG.warn("Failed to read {}: {}", data.resolve(AdminToken.FILE), e.toString());
+            return false;
         }
-        String fresh = ConsolePassword.generate();
-        ConsolePassword hashed = ConsolePassword.ofGenerated(fresh);
-        hashed.write(file);
-        LOG.info(
-                "Generated the web console password {} for user {}; it is shown only once, and its hash is stored in {}",
-                fresh,
-                user,
-                file);
-        return hashed;
     }
 
     @Override
@@ -160,7 +162,8 @@ public final class ConsoleSecurity implements SecurityProvider {
         boolean mayAct = !RequestOrigin.isSafe(request.getMethod()) || request.getQueryString() != null;
         return Optional.ofNullable(logins)
                 .filter(service -> !mayAct || isFromOwnPage(request))
-                .flatMap(service -> service.identify(request::getHeader));
+                // an API token must not install bundles
+                .flatMap(service -> service.identify(name -> name.equals("Cookie") ? request.getHeader(name) : null));
     }
 
     /** Over plain HTTP a GET has neither of the first two headers, and SameSite does not stop another port or a sibling domain. */
@@ -189,10 +192,7 @@ public final class ConsoleSecurity implements SecurityProvider {
     private Optional<Operator> verify(String[] credentials, HttpServletRequest request) {
         String why = "invalid user name or password";
         Logins accounts = logins;
-        if (credentials.length == 2
-                && !user.isBlank()
-                && credentials[0].equals(user)
-                && password.matches(credentials[1])) {
+        if (credentials.length == 2 && !user.isBlank() && credentials[0].equals(user) && isPassword(credentials[1])) {
             return Optional.of(new Operator(user, "administer"));
         } else if (credentials.length == 2 && accounts != null) {
             try {

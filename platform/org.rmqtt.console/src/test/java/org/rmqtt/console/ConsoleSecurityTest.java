@@ -1,7 +1,6 @@
 package org.rmqtt.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -26,7 +25,7 @@ import org.osgi.framework.BundleContext;
 import org.rmqtt.support.login.SignInLimit;
 
 class ConsoleSecurityTest {
-    private static final String KEPT = "gehéim:1";
+    private static final String KEPT = "rmqtt_kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk";
 
     /** The last argument of each method of the response that was called. */
     private final Map<String, Object> response = new HashMap<>();
@@ -36,8 +35,8 @@ class ConsoleSecurityTest {
 
     @BeforeEach
     void keepAPassword(@TempDir Path data) throws IOException {
-        file = data.resolve("console.password");
-        ConsolePassword.ofGenerated(KEPT).write(file);
+        file = data.resolve("admin-token");
+        Files.writeString(file, KEPT + "\n");
     }
 
     private static <T> T stub(Class<T> type, BiFunction<String, Object[], Object> answers) {
@@ -75,11 +74,10 @@ class ConsoleSecurityTest {
     }
 
     @Test
-    void theKeptPasswordLetsInWithItsColonAndItsAccent() throws IOException {
+    void theNodesTokenIsThePassword() throws IOException {
         assertThat(ask(start(), basic("admin:" + KEPT).replace("Basic", "bAsIc")))
                 .isEqualTo("admin");
         assertThat(response).isEmpty();
-        assertThat(Files.readString(file)).doesNotContain(KEPT);
     }
 
     @ParameterizedTest
@@ -120,13 +118,13 @@ class ConsoleSecurityTest {
     @Test
     void aConfiguredPasswordTakesThePlaceOfTheKeptOneWhileItIsSet() throws IOException {
         ConsoleSecurity security = start();
-        security.modified(Map.of("user", "ops", "password", "mine"));
-        assertThat(ask(security, basic("ops:mine"))).isEqualTo("ops");
+        security.modified(Map.of("user", "ops", "password", "gehéim:1"));
+        assertThat(ask(security, basic("ops:gehéim:1"))).isEqualTo("ops");
         assertThat(ask(security, basic("ops:" + KEPT))).isNull();
 
         security.modified(Map.of());
 
-        assertThat(ask(security, basic("admin:mine"))).isNull();
+        assertThat(ask(security, basic("admin:gehéim:1"))).isNull();
         assertThat(ask(security, basic("admin:" + KEPT))).isEqualTo("admin");
     }
 
@@ -138,26 +136,16 @@ class ConsoleSecurityTest {
 
         start();
 
-        assertThat(made).startsWith("pbkdf2:");
+        assertThat(ask(start(), basic("admin:" + made.strip()))).isEqualTo("admin");
         assertThat(file).hasContent(made);
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "secret",
-                "pbkdf2:0:ab:cd",
-                "pbkdf2:x:ab:cd",
-                "pbkdf2:1:ab:c",
-                "pbkdf2:1:ab:",
-                "pbkdf2:1::cd",
-                "pbkdf2:1:ab:cd",
-                "ÿ"
-            })
-    void aDamagedFileIsNamedWithWhatToDo(String text) throws IOException {
-        Files.writeString(file, text, StandardCharsets.ISO_8859_1);
+    @Test
+    void aDamagedFileAdmitsNobody() throws IOException {
+        ConsoleSecurity security = start();
 
-        assertThatIOException().isThrownBy(this::start).withMessageContainingAll(file.toString(), "delete it");
+        Files.writeString(file, "\n");
+
+        assertThat(ask(security, basic("admin:"))).isNull();
     }
 }

@@ -102,6 +102,7 @@ record CommandLineOptions(
                         result.matchedOptionValue("--reference", null),
                         result.hasMatchedOption("--production"),
                         result.hasMatchedOption("--rollback"));
+            case "dashboard" -> new DashboardRequest();
             case "zones", "status", "finalize" -> new ShellRequest(name, "");
             case "backup" ->
                 new BackupRequest(

@@ -18,6 +18,8 @@ final class CommandSpecs {
         addCert(root);
         addCheck(root);
         addCluster(root);
+        root.subcommand("dashboard", "Prints a link that signs in to the dashboard once, within ten minutes.")
+                .nodeOptions();
         addImport(root);
         addInit(root);
         addLink(root);

@@ -168,7 +168,7 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
     void prepare() throws IOException {
         Files.createDirectories(dataDir);
         if (!OwnerOnly.restrictDirectory(dataDir)) {
-            // rules that were changed at run time have passwords, and so has the log of the first start
+            // rules that were changed at run time have passwords, and the log names clients and topics
             OwnerOnly.restrictDirectory(dataDir.resolve("config"));
             OwnerOnly.restrictDirectory(dataDir.resolve("log"));
         }

@@ -25,8 +25,8 @@ public final class DataFiles {
     public static final String RESTORED = "restored";
 
     /** Top-level names that a restore leaves in place; {@code *} is any text. */
-    public static final List<String> LOCAL =
-            List.of(NODE_LOCK, BACKUP_LOCK, STAGING, INCOMPLETE, "bundles", "log", "lost+found", "replaced-*");
+    public static final List<String> LOCAL = List.of(
+            NODE_LOCK, BACKUP_LOCK, STAGING, INCOMPLETE, "admin-token", "bundles", "log", "lost+found", "replaced-*");
 
     /** Top-level names that describe an earlier process or state, which a restore therefore removes. */
     public static final List<String> TRANSIENT = List.of(

@@ -8,9 +8,11 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -26,11 +28,11 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.condition.Condition;
 import org.rmqtt.api.cluster.PeerNetwork;
-import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.http.api.endpoints.Endpoints;
 import org.rmqtt.http.api.http.ApiServlet;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.OpenApiServlet;
+import org.rmqtt.http.api.login.DashboardCommand;
 import org.rmqtt.http.api.login.LoginServlet;
 import org.rmqtt.http.api.watch.FelixHealth;
 import org.rmqtt.http.api.watch.HealthChecks;
@@ -58,7 +60,7 @@ public final class HttpApi implements ConfigurationListener {
     private boolean closed;
     private String loggedUrl = "";
 
-    /** Opens the API, if it may be open as things are. */
+    /** Opens the API. */
     @Activate
     public HttpApi(
             @Reference ApiContext api,
@@ -74,10 +76,10 @@ public final class HttpApi implements ConfigurationListener {
         features = List.of(login, node, plugins, bridges, metrics, diagnostics, alarms);
         endpoints.add(Endpoints.index(endpoints));
         features.forEach(feature -> endpoints.addAll(feature.endpoints));
-        login.onAccountChange = this::reopen;
         api.onSettingsChange = this::configure;
         try {
             configure();
+            open();
         } catch (RuntimeException e) {
             deactivate();
             throw e;
@@ -87,7 +89,6 @@ public final class HttpApi implements ConfigurationListener {
     private void configure() {
         features.forEach(Feature::configure);
         schedulePolls();
-        openOrClose();
     }
 
     private synchronized void schedulePolls() {
@@ -108,72 +109,51 @@ public final class HttpApi implements ConfigurationListener {
         }
     }
 
-    /** The address of the HTTP server may have become one that asks for a token, or none that does. */
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        if (HTTP_PID.equals(event.getPid())) {
-            reopen();
-        }
-    }
-
-    private void reopen() {
         try {
-            api.executor.execute(this::openOrClose);
+            if (HTTP_PID.equals(event.getPid())) {
+                api.executor.execute(this::logAddress);
+            }
         } catch (RejectedExecutionException stopped) {
             // it is closed for good
         }
     }
 
-    /** Another host name than localhost is resolved on the executor, because an activation must not wait for DNS. The API is closed meanwhile. */
-    private synchronized void openOrClose() {
-        String host = host();
-        if (login.gate.requiresAuthentication() || host.matches("localhost|127(\\.\\d+){3}")) {
-            openOrClose(host, true);
-        } else {
-            close();
-            api.executor.execute(() -> openOrClose(host, ConfigValues.resolvesToLoopback(host + ":0")));
-        }
-    }
-
-    private synchronized void openOrClose(String host, boolean isProtected) {
-        if (closed || !host.equals(host())) {
-            return;
-        }
-        if (!isProtected && !login.gate.requiresAuthentication()) {
-            close();
-            LOG.error(
-                    "HTTP API not started: http_laddr is {}, which is not a loopback address, and"
-                            + " http_bearer_token is not set, and there is no account",
-                    host);
-            return;
-        }
-        if (servlets.isEmpty()) {
-            open();
-        }
-        logAddress();
-    }
-
     /** Logs the address whenever it changes. A port that the system chooses is known only once the HTTP server listens. */
     private synchronized void logAddress() {
-        Map<String, Object> http = httpSettings();
-        boolean isTls = "true".equals(String.valueOf(http.get("org.apache.felix.https.enable")));
-        if (servlets.isEmpty() || !isTls && "false".equals(String.valueOf(http.get("org.apache.felix.http.enable")))) {
+        if (closed || !isEnabled(httpSettings())) {
             return;
         }
-        String configured = String.valueOf(http.getOrDefault("org.osgi.service.http.port", 0));
-        int port = configured.equals("0") ? chosenPort() : Integer.parseInt(configured);
-        if (port == 0) {
+        String url = origin().map(origin -> origin + ApiServlet.ROOT).orElse(null);
+        if (url == null) {
             api.executor.schedule(this::logAddress, 1, TimeUnit.SECONDS);
-            return;
-        }
-        String host = host();
-        String url = (isTls ? "https://" : "http://")
-                + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port
-                + ApiServlet.ROOT;
-        if (!url.equals(loggedUrl)) {
+        } else if (!url.equals(loggedUrl)) {
             loggedUrl = url;
             LOG.info("HTTP API listening on {}", url);
         }
+    }
+
+    private static boolean isTls(Map<String, Object> http) {
+        return "true".equals(String.valueOf(http.get("org.apache.felix.https.enable")));
+    }
+
+    private static boolean isEnabled(Map<String, Object> http) {
+        return isTls(http) || !"false".equals(String.valueOf(http.get("org.apache.felix.http.enable")));
+    }
+
+    /** The scheme, host and port of the HTTP server; empty if it is disabled, or its port is not known yet. */
+    private Optional<String> origin() {
+        Map<String, Object> http = httpSettings();
+        String configured = String.valueOf(http.getOrDefault("org.osgi.service.http.port", 0));
+        int port = configured.equals("0") ? chosenPort() : Integer.parseInt(configured);
+        if (!isEnabled(http) || port == 0) {
+            return Optional.empty();
+        }
+        String host =
+                http.getOrDefault("org.apache.felix.http.host", "127.0.0.1").toString();
+        return Optional.of((isTls(http) ? "https://" : "http://")
+                + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port);
     }
 
     private int chosenPort() {
@@ -187,12 +167,6 @@ public final class HttpApi implements ConfigurationListener {
         }
     }
 
-    private String host() {
-        return httpSettings()
-                .getOrDefault("org.apache.felix.http.host", "127.0.0.1")
-                .toString();
-    }
-
     private Map<String, Object> httpSettings() {
         try {
             Dictionary<String, Object> properties =
@@ -200,20 +174,24 @@ public final class HttpApi implements ConfigurationListener {
             return properties == null ? Map.of() : FrameworkUtil.asMap(properties);
         } catch (IOException e) {
             LOG.warn("Failed to read the HTTP server's address from its configuration", e);
-            return Map.of("org.apache.felix.http.host", "0.0.0.0");
+            return Map.of();
         }
     }
 
-    private void open() {
+    private synchronized void open() {
         serve(
                 new ApiServlet(endpoints, () -> api.settings, login.gate, login.audit),
                 ApiServlet.ROOT,
                 ApiServlet.ROOT + "/*");
         serve(
-                new LoginServlet(login.logins, () -> api.settings.loginDuration(), login.audit),
+                new LoginServlet(login.logins, login.links, () -> api.settings.loginDuration(), login.audit),
                 LoginServlet.PATH,
                 LoginServlet.PATH + "/*");
         serve(new OpenApiServlet(endpoints), OpenApiServlet.PATH);
+        servlets.add(api.bundle.registerService(
+                Supplier.class.getName(),
+                new DashboardCommand(login.links, this::origin),
+                FrameworkUtil.asDictionary(DashboardCommand.PROPERTIES)));
         // activates the dashboard
         servlets.add(api.bundle.registerService(
                 Condition.class,
@@ -221,6 +199,7 @@ public final class HttpApi implements ConfigurationListener {
                 FrameworkUtil.asDictionary(Map.of(Condition.CONDITION_ID, "rmqtt.http.api.open"))));
         // later: it starts a bundle, which is not for the thread that starts this one
         api.executor.execute(this::openChecks);
+        logAddress();
     }
 
     private synchronized void openChecks() {
@@ -238,7 +217,6 @@ public final class HttpApi implements ConfigurationListener {
     private void close() {
         servlets.forEach(ServiceRegistration::unregister);
         servlets.clear();
-        loggedUrl = "";
         if (checks != null) {
             checks.close();
             checks = null;

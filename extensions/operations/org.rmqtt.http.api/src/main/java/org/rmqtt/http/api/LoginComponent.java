@@ -34,13 +34,15 @@ import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.endpoints.TokenEndpoints;
 import org.rmqtt.http.api.http.ApiGate;
 import org.rmqtt.http.api.http.Audit;
+import org.rmqtt.http.api.http.NodeToken;
 import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.login.AccountEndpoints;
 import org.rmqtt.http.api.login.LoginService;
+import org.rmqtt.http.api.login.OperatorLogins;
+import org.rmqtt.http.api.login.SignInLinks;
 import org.rmqtt.http.api.login.TokenChanges;
 import org.rmqtt.http.api.node.AccessFileWatch;
-import org.rmqtt.http.api.node.AuthenticationMarker;
 import org.rmqtt.http.api.node.FirstJoin;
 import org.rmqtt.http.api.node.ScopeCommitter;
 import org.rmqtt.support.file.RecentRows;
@@ -50,11 +52,9 @@ import org.rmqtt.support.file.RecentRows;
 public final class LoginComponent extends Feature {
     final Tokens tokens;
     final LoginService logins;
+    final SignInLinks links;
     final ApiGate gate;
     final Audit audit;
-    /** Must not block. */
-    volatile Runnable onAccountChange = () -> {};
-
     /** It has its own thread, because it waits for the quorum. */
     private final ScheduledThreadPoolExecutor reconciler =
             new ScheduledThreadPoolExecutor(1, ApiContext.daemons("rmqtt-http-api-access"));
@@ -62,8 +62,9 @@ public final class LoginComponent extends Feature {
     private final AtomicReference<IdentityProvider> identityProvider = new AtomicReference<>();
     private final TokenChanges tokenChanges;
     private final FirstJoin firstJoin;
-    private final AuthenticationMarker marker;
+    private final NodeToken nodeToken;
     private final AccessFileWatch accessFiles;
+    private boolean admittedAnonymous;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile @Nullable ClusterConfig clusterConfig;
@@ -73,28 +74,29 @@ public final class LoginComponent extends Feature {
     public LoginComponent(@Reference ApiContext api, @Reference ScopeLog log) {
         super(api);
         BooleanSupplier isRaftListed = new NodeSetup(api.configurations, api.config)::isRaftListed;
+        nodeToken = new NodeToken(api.data);
+        links = new SignInLinks(nodeToken, System::nanoTime);
         tokens = new Tokens(api.data.resolve("http-api-tokens"), api.settings.token(), BrokerTime::millis);
         tokenChanges = new TokenChanges(tokens, new ScopeCommitter(log, isRaftListed), api.queries, api.executor);
         logins = new LoginService(
                 api.data,
                 api.queries,
                 new ScopeCommitter(log, isRaftListed),
-                tokens::areRequired,
+                nodeToken,
                 () -> Optional.ofNullable(identityProvider.get()),
-                api.executor,
-                () -> onAccountChange.run());
+                api.executor);
         firstJoin = new FirstJoin(
                 api.data,
                 log,
                 new ScopeCommitter(log, isRaftListed)::usesLog,
                 this::refreshAccess,
                 List.of(tokens.file(), logins.accountFile()));
-        marker = new AuthenticationMarker(api.data, () -> tokens.areRequired() || logins.requiresLogin());
         accessFiles =
                 new AccessFileWatch(tokens.file().path(), logins.accountFile().path(), log::isAvailable);
         gate = new ApiGate(
+                nodeToken,
                 tokens,
-                () -> logins.requiresLogin() || marker.areCredentialsLost(),
+                () -> api.settings.allowsAnonymous() && !logins.hasAccounts(),
                 logins::caller,
                 () -> refreshAccess(Duration.ofSeconds(2)),
                 firstJoin::check);
@@ -118,32 +120,32 @@ public final class LoginComponent extends Feature {
                 Map.of());
         register(ConfigScope.class, logins.configScope(), Map.of());
         register(Backup.class, this::backUpAccess, Map.of());
-        register(Logins.class, logins, Map.of());
+        register(Logins.class, new OperatorLogins(gate, logins, firstJoin::isComplete), Map.of());
         register(AlarmSource.class, this::conditions, Map.of());
         logins.refresh();
-        if (!gate.requiresAuthentication() && tokens.named().findAny().isPresent()) {
-            ApiContext.LOG.warn(
-                    "The HTTP API accepts local requests without authentication, although it has named tokens:"
-                            + " http_bearer_token is not set; check rmqtt-http-api.toml");
-        }
         var unused = reconciler.scheduleWithFixedDelay(this::reconcile, 0, 1, TimeUnit.SECONDS);
     }
 
     private List<AlarmSource.Condition> conditions() {
-        return Stream.of(logins.conditions(), tokenChanges.conditions(), accessFiles.conditions(), marker.conditions())
+        return Stream.of(logins.conditions(), tokenChanges.conditions(), accessFiles.conditions())
                 .flatMap(List::stream)
                 .toList();
     }
 
     @Override
     synchronized void configure() {
-        boolean wasProtected = gate.requiresAuthentication();
         tokens.configure(api.settings.token());
-        marker.update();
-        if (wasProtected && !gate.requiresAuthentication()) {
-            ApiContext.LOG.warn(
-                    "http_bearer_token was removed: the HTTP API now accepts local requests without authentication");
+        tokens.checkStrength(api.settings.token());
+    }
+
+    /** Called by the reconciler only. */
+    private void logAnonymousAccess() {
+        boolean admitsAnonymous = gate.admitsAnonymous();
+        if (admitsAnonymous && !admittedAnonymous) {
+            ApiContext.LOG.warn("The HTTP API accepts local requests without authentication: http_allow_anonymous is"
+                    + " true, and there is no token or account. Every user of this machine is an administrator");
         }
+        admittedAnonymous = admitsAnonymous;
     }
 
     @Override
@@ -179,9 +181,10 @@ public final class LoginComponent extends Feature {
 
     private void reconcile() {
         try {
-            marker.update();
+            nodeToken.refresh();
             accessFiles.check();
             firstJoin.reconcile();
+            logAnonymousAccess();
             logins.reconcile();
             tokenChanges.reconcile();
         } catch (RuntimeException e) {
@@ -197,10 +200,6 @@ public final class LoginComponent extends Feature {
             policyOption = ReferencePolicyOption.GREEDY)
     void setIdentityProvider(IdentityProvider provider) {
         identityProvider.set(provider);
-        if (!gate.requiresAuthentication()) {
-            ApiContext.LOG.warn(
-                    "Single sign-on has no effect yet: create an account or set http_bearer_token to require authentication");
-        }
     }
 
     void unsetIdentityProvider(IdentityProvider provider) {
@@ -211,7 +210,6 @@ public final class LoginComponent extends Feature {
     void deactivate() {
         super.deactivate();
         reconciler.shutdownNow();
-        marker.update();
         accessFiles.check();
     }
 }

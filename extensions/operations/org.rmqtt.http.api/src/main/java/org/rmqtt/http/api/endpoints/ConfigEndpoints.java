@@ -8,7 +8,6 @@ import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
-import org.rmqtt.http.api.http.MainTokenInput;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClusterChanges;
@@ -80,9 +79,7 @@ public record ConfigEndpoints(ClusterChanges changes) {
     }
 
     private CompletionStage<Reply> configure(Request request) {
-        String plugin = request.path("plugin");
-        JsonObject values = request.object().json();
-        return changes.configure(request.caller(), plugin, values)
-                .thenApply(reply -> MainTokenInput.warnIfEmpty(plugin, values, reply));
+        return changes.configure(
+                request.caller(), request.path("plugin"), request.object().json());
     }
 }

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
-import org.rmqtt.http.api.http.MainTokenInput;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClusterChanges;
@@ -113,10 +112,7 @@ public record PluginEndpoints(NodeQueries queries, ClusterChanges changes) {
                                         .<JsonElement>map(reason ->
                                                 Json.of("errors", new NodeAnswers(Map.of(node, reason)).errors()))
                                         .orElse(answer))))
-                .thenApply(reply -> leavesCluster ? reply.withNotice(LEFT_CLUSTER) : reply)
-                .thenApply(reply -> with.get("config") instanceof JsonObject values
-                        ? MainTokenInput.warnIfEmpty(plugin, values, reply)
-                        : reply);
+                .thenApply(reply -> leavesCluster ? reply.withNotice(LEFT_CLUSTER) : reply);
     }
 
     private CompletionStage<Optional<String>> whyNotApplied(long node, String plugin, String what) {

@@ -11,7 +11,6 @@ import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
-import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -100,11 +99,6 @@ public record TokenEndpoints(NodeQueries queries, Tokens tokens, RecentRows<Json
         String name = body.required("name");
         if (!name.matches("[\\p{L}\\p{N} ._@-]{1,64}")) {
             throw ApiException.bad("field name must have 1 to 64 letters, digits, spaces or . _ @ -");
-        }
-        if (request.caller().kind() == Caller.Kind.ANONYMOUS) {
-            throw new ApiException(
-                    409,
-                    "create an account or set " + Tokens.MAIN + " first: the API does not require authentication yet");
         }
         Tokens.Issued issued = tokens.issue(name, Scope.of(body.required("scope")), millis(body.required("duration")));
         return changes.create(request.caller(), issued.token())

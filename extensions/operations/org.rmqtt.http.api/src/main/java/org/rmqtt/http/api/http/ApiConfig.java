@@ -12,7 +12,6 @@ import org.rmqtt.api.config.Takes;
         description = "The HTTP API and the dashboard. Changes take effect immediately.")
 // http_laddr is another name of http.laddr, which org.rmqtt.config gives to the HTTP server
 @MoreKeys(
-        checks = ApiStartCheck.class,
         keys = @MoreKeys.Key(name = "http_laddr", takes = @Takes(Takes.Form.ADDRESS)),
         withoutEffect = {
             @MoreKeys.NoEffect(names = "workers", why = "Jetty manages its own thread pool"),
@@ -31,10 +30,18 @@ public @interface ApiConfig {
     @AttributeDefinition(
             name = "Bearer token",
             description =
-                    "The token that callers send as `Authorization: Bearer <token>`. Without a token or an account, the API is served on a loopback address only. A token set through the API is stored as a hash in the data directory and is not written to this file.",
+                    "An administrator's token of at least 16 characters, which callers send as `Authorization: Bearer <token>`. The token in the file `admin-token` of the data directory is valid too. A token set through the API is stored as a hash in the data directory and is not written to this file.",
             type = AttributeType.PASSWORD)
-    @Takes
+    @Takes(check = MainTokenCheck.class)
     String http__bearer__token() default "";
+
+    /** Whether local requests need no credential. */
+    @AttributeDefinition(
+            name = "Allow anonymous requests",
+            description =
+                    "Gives requests from this machine full control without a credential, as in RMQTT, while there is no `http_bearer_token`, named token or account. Every local user is then an administrator.")
+    @Takes
+    boolean http__allow__anonymous() default false;
 
     /** How long a login lasts. */
     @AttributeDefinition(

@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.rmqtt.api.http.RequestOrigin;
 
-/** Authenticates requests by their token or login. While there is neither a token nor an account, it admits local requests only. */
+/** Authenticates requests by their token or login. It admits a local request without either only if the operator has allowed that. */
 public final class ApiGate {
     private static final String BEARER = "Bearer ";
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
@@ -24,33 +24,39 @@ public final class ApiGate {
     private static final Pattern DIAGNOSTICS = Pattern.compile(
             "check_health.*|get_(apis|brokers?|nodes?|cluster|alarms|(node_)?(prometheus|metrics|stats).*)");
 
+    private final NodeToken nodeToken;
     private final Tokens tokens;
-    private final BooleanSupplier hasAccounts;
+    private final BooleanSupplier allowsAnonymous;
     private final Function<UnaryOperator<String>, Optional<Caller>> logins;
     private final Runnable refresh;
     private final BooleanSupplier hasJoined;
 
     /**
+     * @param allowsAnonymous tells whether {@code http_allow_anonymous} is set and there is no account
      * @param logins finds the person who is signed in, given the headers of a request
      * @param refresh applies the accounts and tokens that the node has received of the Raft log
      * @param hasJoined tells whether the node has ever had its cluster's accounts and tokens, and applies them if it can
      */
     public ApiGate(
+            NodeToken nodeToken,
             Tokens tokens,
-            BooleanSupplier hasAccounts,
+            BooleanSupplier allowsAnonymous,
             Function<UnaryOperator<String>, Optional<Caller>> logins,
             Runnable refresh,
             BooleanSupplier hasJoined) {
         this.hasJoined = hasJoined;
         this.refresh = refresh;
         this.tokens = tokens;
-        this.hasAccounts = hasAccounts;
+        this.nodeToken = nodeToken;
+        this.allowsAnonymous = allowsAnonymous;
         this.logins = logins;
     }
 
-    /** It does not depend on an identity provider, whose plug-in may stop. */
-    public boolean requiresAuthentication() {
-        return tokens.areRequired() || hasAccounts.getAsBoolean();
+    /** Whether local requests need no credential. It does not depend on an identity provider, whose plug-in may stop. */
+    public boolean admitsAnonymous() {
+        return allowsAnonymous.getAsBoolean()
+                && !tokens.hasMain()
+                && tokens.named().findAny().isEmpty();
     }
 
     /** Throws an {@link ApiException} with status 403 for a change that a page of another origin has requested. */
@@ -80,38 +86,59 @@ public final class ApiGate {
      */
     public Caller check(HttpServletRequest request) throws IOException {
         refuseCrossOrigin(request);
-        if (requiresAuthentication()) {
-            return authenticate(request::getHeader);
+        Optional<Caller> caller = identify(request::getHeader);
+        if (caller.isPresent()) {
+            return caller.get();
+        } else if (!admitsAnonymous()) {
+            throw unauthenticated();
         }
-        if (!InetAddress.getByName(request.getLocalAddr()).isLoopbackAddress()) {
+        Optional<String> reason = whyNotLocal(request);
+        if (reason.isPresent()) {
             throw new ApiException(
-                    403, "http_bearer_token is not set, so the API accepts requests on a loopback address only");
-        }
-        if (RequestOrigin.isForwarded(request::getHeader)) {
-            throw new ApiException(
-                    403,
-                    "the request has passed a proxy; without an account or http_bearer_token only local requests are allowed");
-        }
-        // a page of somebody else whose name leads to this address must not steer the broker
-        String host = String.valueOf(request.getHeader("Host")).replaceAll(":\\d+$", "");
-        if (!LOCAL_NAMES.contains(host)) {
-            throw new ApiException(
-                    403,
-                    "the Host header names " + Audit.printable(host)
-                            + "; without http_bearer_token only localhost is allowed");
+                    401,
+                    "authentication required: http_allow_anonymous admits only local requests, but " + reason.get());
         }
         return new Caller("", Scope.ADMINISTER, Caller.Kind.ANONYMOUS);
     }
 
-    private Caller authenticate(UnaryOperator<String> headers) {
+    private static Optional<String> whyNotLocal(HttpServletRequest request) throws IOException {
+        if (!InetAddress.getByName(request.getLocalAddr()).isLoopbackAddress()
+                || !InetAddress.getByName(request.getRemoteAddr()).isLoopbackAddress()) {
+            return Optional.of("this one does not use a loopback address");
+        } else if (RequestOrigin.isForwarded(request::getHeader)) {
+            return Optional.of("this one has passed a proxy");
+        } else if (RequestOrigin.isForeign(request::getHeader)) {
+            return Optional.of("this one comes from a page of another origin");
+        }
+        // DNS rebinding: the name of another site may resolve to this address
+        String host = String.valueOf(request.getHeader("Host")).replaceAll(":\\d+$", "");
+        return LOCAL_NAMES.contains(host)
+                ? Optional.empty()
+                : Optional.of("the Host header names " + Audit.printable(host));
+    }
+
+    /** The holder of the token or the login cookie in the headers of a request. Does not block. */
+    public Optional<Caller> identify(UnaryOperator<String> headers) {
         String header = headers.apply("Authorization");
-        Optional<Caller> caller = header != null && header.startsWith(BEARER)
-                ? tokens.caller(header.substring(BEARER.length()).strip())
+        return header != null && header.startsWith(BEARER)
+                ? holder(header.substring(BEARER.length()).strip())
                 : logins.apply(headers);
-        return caller.orElseThrow(
-                () -> new ApiException(
-                        401,
-                        "authentication required: the header Authorization: Bearer <token> is missing, or the token is invalid or expired"));
+    }
+
+    private Optional<Caller> holder(String secret) {
+        if (nodeToken.matches(secret)) {
+            return Optional.of(NodeToken.CALLER);
+        }
+        // of a main token that was set through the API there is only a hash, so its weakness shows only now
+        return tokens.caller(secret)
+                .filter(caller -> !caller.name().equals(Tokens.MAIN) || tokens.checkStrength(secret));
+    }
+
+    private static ApiException unauthenticated() {
+        return new ApiException(
+                401,
+                "authentication required: the header Authorization: Bearer <token> is missing, or the token is invalid or"
+                        + " expired. The administrator's token is in the file admin-token of the data directory");
     }
 
     /** Adds the {@link Caller#recheck}. It copies the headers, because the server reuses a request that has timed out. */
@@ -120,8 +147,8 @@ public final class ApiGate {
         List.of("Authorization", "Cookie").forEach(name -> credentials.put(name, headers.apply(name)));
         return new Caller(caller.name(), caller.scope(), caller.kind(), () -> {
             refresh.run();
-            if (requiresAuthentication()) {
-                authenticate(credentials::get).require(needed);
+            if (caller.kind() != Caller.Kind.ANONYMOUS || !admitsAnonymous()) {
+                identify(credentials::get).orElseThrow(ApiGate::unauthenticated).require(needed);
             }
         });
     }

@@ -82,6 +82,9 @@ public final class ApiServlet extends HttpServlet {
                 caller.require(Scope.ADMINISTER);
             }
             reply = answer(endpoint, asked);
+            if (caller == null || !caller.has(Payloads.SCOPE)) {
+                reply = Payloads.without(reply);
+            }
         } catch (ApiException e) {
             reply = error(e.status(), e.getMessage());
         } catch (RuntimeException e) {

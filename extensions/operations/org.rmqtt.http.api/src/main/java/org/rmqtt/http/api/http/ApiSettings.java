@@ -3,6 +3,7 @@ package org.rmqtt.http.api.http;
 import static org.rmqtt.api.config.ConfigValues.parseDuration;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
@@ -10,7 +11,8 @@ import org.rmqtt.api.config.Settings;
 /**
  * The checked settings.
  *
- * @param token what a caller must show, or an empty string for nothing
+ * @param token the main token, or an empty string for none. It may fail {@link MainTokenCheck}
+ * @param allowsAnonymous whether local requests need no credential while none is configured
  * @param loginDuration how long a login lasts
  * @param maxRows the most rows of an answer
  * @param maxBodyBytes the largest body of a request
@@ -21,6 +23,7 @@ import org.rmqtt.api.config.Settings;
  */
 public record ApiSettings(
         String token,
+        boolean allowsAnonymous,
         Duration loginDuration,
         int maxRows,
         int maxBodyBytes,
@@ -31,20 +34,27 @@ public record ApiSettings(
     /** RMQTT's name of the plug-in. */
     public static final String PLUGIN = "rmqtt-http-api";
 
+    /** It is too short to admit anybody. */
+    private static final String NOT_A_STRING = "invalid";
+
     /**
      * Checks the values.
      *
      * @throws IllegalArgumentException if one cannot be; the message names PID, key, value and range
      */
     public static ApiSettings of(Map<String, ?> properties) {
-        Settings check = new Settings("org.rmqtt.http.api");
-        ApiConfig config = check.as(ApiConfig.class, properties);
-        if (config.http__bearer__token().contains("${ENV:")) {
-            throw check.bad("http_bearer_token", "", "${ENV:NAME} is not expanded here, so the token is guessable");
-        }
+        // a weak token that an earlier release has stored must not stop the API, through which it is replaced
+        Map<String, Object> others = new HashMap<>(properties);
+        String token = switch (others.remove(Tokens.MAIN)) {
+            case null -> "";
+            case String text -> text;
+            default -> NOT_A_STRING;
+        };
+        ApiConfig config = new Settings("org.rmqtt.http.api").as(ApiConfig.class, others);
         long expirySeconds = parseDuration(config.message__expiry__interval()).toSeconds();
         return new ApiSettings(
-                config.http__bearer__token(),
+                token,
+                config.http__allow__anonymous(),
                 parseDuration(config.login__duration()),
                 config.max__row__limit(),
                 (int) ConfigValues.parseSize(config.max__body__size()),

@@ -3,7 +3,7 @@ package org.rmqtt.http.api.http;
 /**
  * Who asks.
  *
- * @param name that of its token or person; empty if the API requires no authentication
+ * @param name that of its token or person; empty for an anonymous caller
  * @param recheck authorizes the request again, and throws an {@link ApiException} if that fails; blocks. An outdated node may have admitted a
  *     removed caller, so a change that grants access runs it after the node has caught up with the quorum
  */
@@ -27,8 +27,12 @@ public record Caller(String name, Scope scope, Kind kind, Runnable recheck) {
         this(name, scope, Kind.TOKEN);
     }
 
+    boolean has(Scope needed) {
+        return scope.compareTo(needed) >= 0;
+    }
+
     void require(Scope needed) {
-        if (scope.compareTo(needed) < 0) {
+        if (!has(needed)) {
             throw new ApiException(
                     403,
                     "insufficient scope: " + needed.word()

@@ -18,7 +18,7 @@ final class OpenApi {
             "401",
             "The token is missing, invalid or expired",
             "403",
-            "The token has insufficient scope, or no token is configured and the request is not local",
+            "The token has insufficient scope, or the request comes from a page of another origin",
             "404",
             "Not found",
             "409",

@@ -36,7 +36,7 @@ public final class Tokens {
     private static final int MAX_REPLACED = 1000;
 
     private static final String NONE = hash("");
-    /** In the place of a hash: it requires authentication, but no secret matches it. */
+    /** In the place of a hash: it counts as a token, but no secret matches it. */
     private static final String LOCKED = "0".repeat(NONE.length());
 
     /** Times are milliseconds since the epoch; 0 is never. */
@@ -98,7 +98,10 @@ public final class Tokens {
     private volatile Stored stored = new Stored(null, null, List.of(), false, null, List.of());
     private volatile String configured;
 
-    /** Fails if the file is damaged: going on without it might open the API. */
+    /** The hash of the last main token that has failed {@link #checkStrength}. */
+    private volatile String weak = "";
+
+    /** Fails if the file is damaged: going on without it might revive a replaced token. */
     public Tokens(Path file, String main, LongSupplier clock) {
         this.clock = clock;
         try {
@@ -125,7 +128,7 @@ public final class Tokens {
         }
     }
 
-    private static boolean isSame(String one, String other) {
+    static boolean isSame(String one, String other) {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -233,13 +236,28 @@ public final class Tokens {
         return isRevoked || now.replacedEarlier.contains(own) ? LOCKED : own;
     }
 
-    public boolean areRequired() {
+    /** Also true while the main token is refused. */
+    public boolean hasMain() {
         return !main().equals(NONE);
+    }
+
+    /** Whether a main token passes {@link MainTokenCheck}. One that an earlier release has stored may not. */
+    public boolean checkStrength(String secret) {
+        boolean isStrong = MainTokenCheck.problem(secret).isEmpty();
+        if (!isStrong) {
+            weak = hash(secret);
+        }
+        return isStrong;
+    }
+
+    /** Whether the main token is known to be weak, and so admits nobody. */
+    public boolean isMainWeak() {
+        return hasMain() && main().equals(weak);
     }
 
     Optional<Caller> caller(String secret) {
         String hash = hash(secret);
-        if (areRequired() && isSame(hash, main())) {
+        if (hasMain() && isSame(hash, main())) {
             return Optional.of(new Caller(MAIN, Scope.ADMINISTER));
         }
         return named().filter(token -> isSame(hash, token.hash) && (token.ends == 0 || clock.getAsLong() < token.ends))
@@ -273,7 +291,9 @@ public final class Tokens {
     /** Throws an {@link ApiException} with status 409 if the name is taken or the limit is reached. */
     public void requireRoomFor(String name) {
         learn(List.of());
-        if (name.equals(MAIN) || named().anyMatch(token -> token.name.equals(name))) {
+        if (name.equals(MAIN)
+                || name.equals(NodeToken.CALLER.name())
+                || named().anyMatch(token -> token.name.equals(name))) {
             throw new ApiException(409, "a token named " + name + " already exists");
         }
         if (all().size() >= MOST) {

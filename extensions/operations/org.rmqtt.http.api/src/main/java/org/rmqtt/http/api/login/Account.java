@@ -24,10 +24,6 @@ record Account(String name, Scope scope, String hash, long changed) {
         return hash.isEmpty();
     }
 
-    boolean isAdministrator() {
-        return !isRemoved() && scope == Scope.ADMINISTER;
-    }
-
     /** Whether this is a tombstone that nodes without a Raft log no longer need. */
     boolean isExpired(long now) {
         return isRemoved() && changed < now - TOMBSTONE_MILLIS;

@@ -12,7 +12,6 @@ import org.rmqtt.http.api.http.Scope;
  * @param scope the new scope, or null to keep it
  * @param hash the new password's hash; empty to remove the account, or null to keep it
  * @param replaces the hash that the account must have, if its owner changes the password
- * @param keepsAdministrator whether an account with the scope administer must remain
  */
 record AccountChange(
         Id id,
@@ -20,8 +19,7 @@ record AccountChange(
         String name,
         @Nullable Scope scope,
         @Nullable String hash,
-        @Nullable String replaces,
-        boolean keepsAdministrator) {
+        @Nullable String replaces) {
     private static final int MAX_ACCOUNTS = 1000;
 
     /** {@code time} is later than the version of the account that the author has seen. */
@@ -45,17 +43,13 @@ record AccountChange(
             throw new ApiException(409, "the account was changed in the meantime");
         }
         long time = Math.max(id.time(), previous == null ? 0 : previous.changed() + 1);
-        Account next = old == null
+        return old == null
                 ? created(accounts, time)
                 : new Account(
                         name,
                         Objects.requireNonNullElse(scope, old.scope()),
                         Objects.requireNonNullElse(hash, old.hash()),
                         time);
-        if (keepsAdministrator && !next.isAdministrator() && !hasOtherAdministrator(accounts)) {
-            throw new ApiException(409, "without http_bearer_token, one account must have the scope administer");
-        }
-        return next;
     }
 
     private Account created(Map<String, Account> accounts, long time) {
@@ -89,24 +83,14 @@ record AccountChange(
         return scope != null && scope.compareTo(account.scope()) > 0;
     }
 
-    /**
-     * The account's next version if the change may neither create it, set its password nor raise its scope.
-     *
-     * @throws ApiException if the change is refused
-     */
+    /** The account's next version if the change may neither create it, set its password nor raise its scope. */
     Account withdrawFrom(Map<String, Account> accounts) {
         Account old = accounts.get(name);
         if (old == null || old.isRemoved()) {
             return new Account(name, Scope.READ, "", Math.max(id.time(), old == null ? 0 : old.changed() + 1));
         }
-        boolean isGuarded = keepsAdministrator && old.isAdministrator();
         String removal = "".equals(hash) ? hash : null;
-        return new AccountChange(id, author, name, raises(old) ? null : scope, removal, null, isGuarded)
-                .applyTo(accounts);
-    }
-
-    private boolean hasOtherAdministrator(Map<String, Account> accounts) {
-        return accounts.values().stream().anyMatch(other -> !other.name().equals(name) && other.isAdministrator());
+        return new AccountChange(id, author, name, raises(old) ? null : scope, removal, null).applyTo(accounts);
     }
 
     @Override

@@ -62,9 +62,7 @@ final class AccountChanges {
         // the previous version may come from a node whose clock is ahead
         long time = Math.max(accounts.now(), previous == null ? 0 : previous.changed() + 1);
         String author = ScopeCommitter.author(caller);
-        return submit(
-                new AccountChange(id(time), author, name, scope, hash, null, !accounts.hasMainToken()),
-                caller.recheck());
+        return submit(new AccountChange(id(time), author, name, scope, hash, null), caller.recheck());
     }
 
     CompletionStage<NodeAnswers> remove(Caller caller, String name) {
@@ -79,7 +77,7 @@ final class AccountChanges {
         }
         // where the latest version wins, this one must not beat an administrator's change that the node has missed
         AccountChange.Id id = id(account.changed() + 1);
-        AccountChange change = new AccountChange(id, name, name, null, hash, account.hash(), false);
+        AccountChange change = new AccountChange(id, name, name, null, hash, account.hash());
         // the old password is the authority, and the change itself checks it
         submit(change, () -> {}).toCompletableFuture().join();
         return accounts.find(name)
@@ -222,25 +220,14 @@ final class AccountChanges {
         return new Revision("(node " + self + ")", values);
     }
 
-    /** A refused change is recorded too, so that all nodes drop it. */
+    /** A change without effect is recorded too, so that all nodes drop it. */
     private Revision settle(CommittedAccounts committed, AccountChange change) {
         Map<String, Account> inLog = committed.accounts();
         Account old = inLog.get(change.name());
         if (old == null || old.isRemoved()) {
             AUDIT.info("The pending {} has no effect: the account is removed", change);
         }
-        try {
-            return revision(committed, change, change.withdrawFrom(inLog));
-        } catch (ApiException e) {
-            if (old == null) {
-                throw e;
-            }
-            AUDIT.warn("Refusing the pending {}; the account stays as committed: {}", change, e.getMessage());
-            return revision(
-                    committed,
-                    change,
-                    old.at(Math.max(old.changed() + 1, change.id().time())));
-        }
+        return revision(committed, change, change.withdrawFrom(inLog));
     }
 
     List<Condition> conditions() {

@@ -8,6 +8,7 @@ import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.NodeToken;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.http.Scope;
@@ -75,7 +76,9 @@ public record AccountEndpoints(LoginService service) {
         Body body = request.object();
         body.only(FIELDS);
         String name = body.required("name");
-        if (!name.matches("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._@+-]{0,63}") || name.equals(Tokens.MAIN)) {
+        if (!name.matches("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._@+-]{0,63}")
+                || name.equals(Tokens.MAIN)
+                || name.equals(NodeToken.CALLER.name())) {
             throw ApiException.bad(
                     "field name must have 1 to 64 letters, digits or . _ @ + -, and begin with a letter or digit");
         }

@@ -17,22 +17,19 @@ import org.rmqtt.support.file.UnsavedChanges;
 /**
  * The content of {@code http-api-accounts}: a JSON array of the accounts in effect. An earlier release ignores the further fields, so
  * it enforces the pending withdrawals too, and drops those fields when it writes the file.
- *
- * @param isLocked whether the API stays closed although no account is left
  */
-record AccountFile(AccountState state, boolean isLocked) {
+record AccountFile(AccountState state) {
     private static final String STANDALONE = "standalone";
     private static final String LINEAGE = "lineage";
-    private static final String LOCKED = "locked";
     private static final String CONFIRMED = "confirmed";
     private static final String PENDING = "pending";
 
-    /** Fails if the file is damaged, because going on without it might open the API. */
+    /** Fails if the file is damaged, because going on without it would lose the accounts and their removals. */
     static AccountFile read(Path file) {
         try {
             return UnsavedChanges.read(file)
                     .map(text -> parse(Json.GSON.fromJson(text, JsonObject[].class)))
-                    .orElseGet(() -> new AccountFile(AccountState.EMPTY, false));
+                    .orElseGet(() -> new AccountFile(AccountState.EMPTY));
         } catch (IOException | RuntimeException e) {
             throw new IllegalStateException(
                     "failed to read the account file " + file + "; restore it, or delete it to remove all accounts", e);
@@ -44,7 +41,6 @@ record AccountFile(AccountState state, boolean isLocked) {
         Map<String, List<AccountChange.Id>> lineage = new TreeMap<>();
         Set<String> standalone = new HashSet<>();
         List<AccountChange> pending = new ArrayList<>();
-        boolean isLocked = false;
         for (JsonObject row : rows) {
             Account account = Json.GSON.fromJson(row.has(CONFIRMED) ? row.get(CONFIRMED) : row, Account.class);
             known.put(account.name(), account);
@@ -57,11 +53,9 @@ record AccountFile(AccountState state, boolean isLocked) {
             if (row.has(PENDING)) {
                 pending.addAll(List.of(Json.GSON.fromJson(row.get(PENDING), AccountChange[].class)));
             }
-            isLocked |= row.has(LOCKED);
         }
         pending.sort(Comparator.comparingLong(change -> change.id().time()));
-        return new AccountFile(
-                new AccountState(known, lineage, standalone, pending, CommittedAccounts.UNKNOWN), isLocked);
+        return new AccountFile(new AccountState(known, lineage, standalone, pending, CommittedAccounts.UNKNOWN));
     }
 
     byte[] bytes() {
@@ -81,9 +75,6 @@ record AccountFile(AccountState state, boolean isLocked) {
             }
             if (state.standalone().contains(name)) {
                 row.addProperty(STANDALONE, true);
-            }
-            if (isLocked) {
-                row.addProperty(LOCKED, true);
             }
             rows.add(row);
         });

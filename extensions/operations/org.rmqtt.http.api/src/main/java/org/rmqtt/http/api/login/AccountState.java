@@ -44,11 +44,7 @@ record AccountState(
     Map<String, Account> effective() {
         Map<String, Account> accounts = confirmed();
         for (AccountChange change : pending) {
-            try {
-                accounts.computeIfPresent(change.name(), (name, old) -> change.withdrawFrom(accounts));
-            } catch (ApiException refused) {
-                // the node that commits it reports the refusal
-            }
+            accounts.computeIfPresent(change.name(), (name, old) -> change.withdrawFrom(accounts));
         }
         return accounts;
     }
@@ -108,10 +104,7 @@ record AccountState(
     AccountState withLatest(Collection<Account> others, long now) {
         Map<String, Account> accounts = effective();
         others.forEach(account -> accounts.merge(account.name(), account, LATEST));
-        // the last tombstones stay, because the file needs an entry to record that the API must stay closed
-        if (!accounts.values().stream().allMatch(Account::isRemoved)) {
-            accounts.values().removeIf(account -> account.isExpired(now));
-        }
+        accounts.values().removeIf(account -> account.isExpired(now));
         Set<String> remaining = new HashSet<>(standalone);
         remaining.retainAll(accounts.keySet());
         return new AccountState(accounts, lineage, remaining, List.of(), CommittedAccounts.UNKNOWN);

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.rmqtt.http.api.http.MirrorFile;
@@ -17,8 +16,6 @@ final class Accounts {
     private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
 
     private final LongSupplier clock;
-    private final BooleanSupplier hasMainToken;
-    private final Runnable onChange;
     private final MirrorFile<AccountFile> file;
     private volatile View view;
 
@@ -34,10 +31,8 @@ final class Accounts {
         }
     }
 
-    Accounts(Path path, LongSupplier clock, BooleanSupplier hasMainToken, Runnable onChange) {
+    Accounts(Path path, LongSupplier clock) {
         this.clock = clock;
-        this.hasMainToken = hasMainToken;
-        this.onChange = onChange;
         view = View.of(AccountFile.read(path));
         file = new MirrorFile<>(path, view.content(), () -> view.content(), AccountFile::bytes);
     }
@@ -58,15 +53,6 @@ final class Accounts {
         return view.all().stream().filter(account -> !account.isExpired(now)).toList();
     }
 
-    boolean requiresLogin() {
-        View current = view;
-        return !current.existing().isEmpty() || current.content().isLocked();
-    }
-
-    boolean hasMainToken() {
-        return hasMainToken.getAsBoolean();
-    }
-
     long now() {
         return clock.getAsLong();
     }
@@ -79,26 +65,12 @@ final class Accounts {
         return file;
     }
 
-    /**
-     * Replaces the state. The removal of the last account never opens the API: it may come from a node that has a token, or from parallel
-     * changes in a cluster without a log.
-     */
+    /** Replaces the state. */
     synchronized void update(UnaryOperator<AccountState> change) {
-        AccountFile before = view.content();
-        AccountState state = change.apply(before.state());
-        boolean isEmpty = state.equals(before.state())
-                ? existing().isEmpty()
-                : state.effective().values().stream().allMatch(Account::isRemoved);
-        AccountFile after = new AccountFile(state, isEmpty && requiresLogin() && !hasMainToken());
-        if (after.equals(before)) {
-            return;
+        AccountFile next = new AccountFile(change.apply(state()));
+        if (!next.equals(view.content())) {
+            view = View.of(next);
         }
-        view = View.of(after);
-        if (after.isLocked() && !before.isLocked()) {
-            LOG.error("The last account was removed, and this node has no http_bearer_token. Its HTTP API refuses all"
-                    + " logins; set http_bearer_token in rmqtt-http-api.toml to regain access");
-        }
-        onChange.run();
     }
 
     /** Applies the content of the Raft log, unless a later version is known. */
@@ -126,6 +98,6 @@ final class Accounts {
 
     /** Applies a change only after it is persisted. */
     void updateDurably(UnaryOperator<AccountState> change) {
-        file.writeAhead(() -> new AccountFile(change.apply(state()), false), () -> update(change));
+        file.writeAhead(() -> new AccountFile(change.apply(state())), () -> update(change));
     }
 }

@@ -5,20 +5,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.login.IdentityProvider;
-import org.rmqtt.api.login.LoginException;
-import org.rmqtt.api.login.Logins;
 import org.rmqtt.api.login.Operator;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.operation.AuditLog;
 import org.rmqtt.api.time.BrokerTime;
-import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Caller;
 import org.rmqtt.http.api.http.MirrorFile;
+import org.rmqtt.http.api.http.NodeToken;
 import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.NodeQueries;
@@ -27,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates, resolves and ends logins. Thread-safe; creating and ending wait for the other nodes. */
-public final class LoginService implements Logins {
+public final class LoginService {
     private static final Logger AUDIT = LoggerFactory.getLogger(AuditLog.LOGGER);
     private static final String CREDENTIAL = "login";
 
@@ -36,24 +33,20 @@ public final class LoginService implements Logins {
     private final LoginStore logins;
     private final Replication replication;
     private final Passwords passwords;
+    private final NodeToken nodeToken;
     private final Supplier<Optional<IdentityProvider>> provider;
 
-    /**
-     * Reads the accounts and logins of a data directory.
-     *
-     * @param hasMainToken whether {@code http_bearer_token} is set
-     * @param onAccountChange must not block
-     */
+    /** Reads the accounts and logins of a data directory. */
     public LoginService(
             Path data,
             NodeQueries queries,
             ScopeCommitter committer,
-            BooleanSupplier hasMainToken,
+            NodeToken nodeToken,
             Supplier<Optional<IdentityProvider>> provider,
-            Executor executor,
-            Runnable onAccountChange) {
+            Executor executor) {
         this.provider = provider;
-        accounts = new Accounts(data.resolve("http-api-accounts"), BrokerTime::millis, hasMainToken, onAccountChange);
+        this.nodeToken = nodeToken;
+        accounts = new Accounts(data.resolve("http-api-accounts"), BrokerTime::millis);
         logins = new LoginStore(data.resolve("http-api-logins"), BrokerTime::millis);
         replication = new Replication(queries, accounts, logins, committer::usesLog, executor);
         changes = new AccountChanges(accounts, committer, replication, queries.self(), System::nanoTime);
@@ -71,11 +64,6 @@ public final class LoginService implements Logins {
 
     public boolean hasAccounts() {
         return !accounts.existing().isEmpty();
-    }
-
-    /** True while there are accounts, and after the last one was removed on a node without {@code http_bearer_token}. */
-    public boolean requiresLogin() {
-        return accounts.requiresLogin();
     }
 
     /** Applies what this node has received of the Raft log. Does not block. */
@@ -107,12 +95,14 @@ public final class LoginService implements Logins {
         return Cookies.LOGIN.read(headers).map(Tokens::hash).flatMap(logins::find);
     }
 
-    /** Empty if the login has ended, its password has changed, or its account or provider is gone. */
+    /** Empty if the login has ended, its password or token has changed, or its account or provider is gone. */
     Optional<Caller> resolve(Login login) {
         if (logins.find(login.id()).isEmpty()) {
             return Optional.empty();
         }
-        if (login.provider().isEmpty()) {
+        if (login.credential().equals(nodeToken.derive(CREDENTIAL))) {
+            return Optional.of(NodeToken.CALLER);
+        } else if (login.provider().isEmpty()) {
             return accounts.find(login.name())
                     .filter(account -> account.derive(CREDENTIAL).equals(login.credential()))
                     .map(account -> new Caller(account.name(), account.scope(), Caller.Kind.ACCOUNT));
@@ -125,6 +115,12 @@ public final class LoginService implements Logins {
     /** Returns the value of the new login's cookie. */
     String signIn(Account account, Duration lifetime, String address) {
         return signIn(account.name(), "", account.derive(CREDENTIAL), account.scope(), lifetime, address);
+    }
+
+    /** The same for the holder of a sign-in link. Like this node's token, the login is valid only here. */
+    String signInByLink(Duration lifetime, String address) {
+        Caller holder = NodeToken.CALLER;
+        return signIn(holder.name(), "", nodeToken.derive(CREDENTIAL), holder.scope(), lifetime, address);
     }
 
     /** The same for the user of an identity provider. No account or token can have a name with parentheses. */
@@ -143,8 +139,7 @@ public final class LoginService implements Logins {
         return secret;
     }
 
-    @Override
-    public void signOut(String address, UnaryOperator<String> headers) {
+    void signOut(String address, UnaryOperator<String> headers) {
         find(headers).ifPresent(login -> {
             push(login.end());
             AUDIT.info("Signed out: {} from {}", login.name(), address);
@@ -154,23 +149,6 @@ public final class LoginService implements Logins {
     /** The browser's next request may go to any node. A node that does not answer in time pulls the change later. */
     private void push(Login login) {
         replication.pushLogins(List.of(login)).toCompletableFuture().join();
-    }
-
-    @Override
-    public Optional<Operator> identify(UnaryOperator<String> headers) {
-        return caller(headers)
-                .map(caller -> new Operator(caller.name(), caller.scope().word()));
-    }
-
-    @Override
-    public Operator verify(String name, String password, String address, UnaryOperator<String> headers)
-            throws LoginException {
-        try {
-            return new Operator(
-                    name, account(name, password, address, headers).scope().word());
-        } catch (ApiException e) {
-            throw new LoginException(String.valueOf(e.getMessage()));
-        }
     }
 
     Account account(String name, String password, String address, UnaryOperator<String> headers) {

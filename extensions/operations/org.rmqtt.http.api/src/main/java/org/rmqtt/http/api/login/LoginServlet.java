@@ -34,12 +34,14 @@ public final class LoginServlet extends HttpServlet {
             """;
 
     private final transient LoginService service;
+    private final transient SignInLinks links;
     private final transient SingleSignOn singleSignOn;
     private final transient Supplier<Duration> lifetime;
     private final transient Audit audit;
 
-    public LoginServlet(LoginService service, Supplier<Duration> lifetime, Audit audit) {
+    public LoginServlet(LoginService service, SignInLinks links, Supplier<Duration> lifetime, Audit audit) {
         this.service = service;
+        this.links = links;
         this.lifetime = lifetime;
         this.audit = audit;
         singleSignOn = new SingleSignOn(service);
@@ -77,6 +79,7 @@ public final class LoginServlet extends HttpServlet {
                         "sso",
                         service.provider().isPresent()));
             case "POST " + PATH -> signIn(request, response);
+            case "POST " + PATH + "/link" -> signInByLink(request, response);
             case "DELETE " + PATH -> {
                 service.signOut(request.getRemoteAddr(), request::getHeader);
                 response.addHeader(SET_COOKIE, Cookies.LOGIN.header("", Duration.ZERO, isSecure(request)));
@@ -115,6 +118,18 @@ public final class LoginServlet extends HttpServlet {
         response.addHeader(
                 SET_COOKIE, Cookies.LOGIN.header(service.signIn(account, duration, address), duration, isSecure));
         response.addHeader(SET_COOKIE, Cookies.DEVICE.header(Passwords.device(account), DEVICE_LIFETIME, isSecure));
+        return OK;
+    }
+
+    private Reply signInByLink(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        Body body = body(request);
+        body.only(List.of("code"));
+        if (!links.redeem(body.secret("code").orElse(""))) {
+            throw new ApiException(401, "the sign-in link has expired or was already used; run rmqttd dashboard");
+        }
+        Duration duration = lifetime.get();
+        String secret = service.signInByLink(duration, request.getRemoteAddr());
+        response.addHeader(SET_COOKIE, Cookies.LOGIN.header(secret, duration, isSecure(request)));
         return OK;
     }
 

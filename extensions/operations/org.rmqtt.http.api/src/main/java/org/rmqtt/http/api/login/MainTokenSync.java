@@ -111,7 +111,7 @@ final class MainTokenSync {
         String committed = inLog.values().get(Tokens.MAIN);
         return committed != null
                 && tokens.confirmApplied(new CommittedMain(inLog.version(), committed))
-                && tokens.areRequired()
+                && tokens.hasMain()
                 && !tokens.main().equals(committed);
     }
 

@@ -33,13 +33,17 @@ public final class TokenChanges {
     private static final String PUSH = "tokens";
     private static final String LOCKED = "The configured http_bearer_token is refused, because it was replaced through"
             + " the API. Set a new one in rmqtt-http-api.toml";
+    private static final String WEAK = "http_bearer_token admits nobody, because it is shorter than 16 characters or a"
+            + " placeholder. Set a new one in rmqtt-http-api.toml, or through the API with the token in admin-token";
 
     private final Tokens tokens;
     private final ScopeCommitter committer;
     private final NodeQueries queries;
     private final MainTokenSync mainToken;
     private volatile boolean isWaitingForQuorum;
-    private volatile boolean isLocked;
+
+    /** Why the main token is refused, or an empty string. */
+    private volatile String refusal = "";
 
     /** The executor writes the file. */
     public TokenChanges(Tokens tokens, ScopeCommitter committer, NodeQueries queries, Executor executor) {
@@ -138,11 +142,10 @@ public final class TokenChanges {
 
     /** Applies the log, commits what it lacks, and repeats a failed write of the file; to be called periodically. */
     public void reconcile() {
-        boolean wasLocked = isLocked;
-        isLocked = tokens.isLocked();
-        if (isLocked && !wasLocked) {
-            // the operator may have no other token with which to read the alarm
-            LOG.warn(LOCKED);
+        String previous = refusal;
+        refusal = tokens.isLocked() ? LOCKED : tokens.isMainWeak() ? WEAK : "";
+        if (!refusal.isEmpty() && !refusal.equals(previous)) {
+            LOG.warn("{}", refusal);
         }
         if (!committer.usesLog()) {
             tokens.markStandalone();
@@ -168,8 +171,9 @@ public final class TokenChanges {
     /** The alarms about changes that are not committed or not persisted, and about a refused main token. */
     public List<Condition> conditions() {
         List<Condition> conditions = new ArrayList<>();
-        if (isLocked) {
-            conditions.add(new Condition(AlarmKind.CONFIGURATION, Tokens.MAIN, LOCKED));
+        String reason = refusal;
+        if (!reason.isEmpty()) {
+            conditions.add(new Condition(AlarmKind.CONFIGURATION, Tokens.MAIN, reason));
         }
         if (isWaitingForQuorum) {
             conditions.add(new Condition(

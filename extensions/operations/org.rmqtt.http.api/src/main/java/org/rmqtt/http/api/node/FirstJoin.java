@@ -76,6 +76,11 @@ public final class FirstJoin {
         return isComplete;
     }
 
+    /** The result of the last {@link #check}. Does not block. */
+    public boolean isComplete() {
+        return isComplete;
+    }
+
     /** Keeps the marker up to date; to be called periodically. */
     public void reconcile() {
         if (check()) {

@@ -29,7 +29,6 @@ import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Json;
-import org.rmqtt.http.api.http.MainTokenInput;
 import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
 
@@ -182,7 +181,7 @@ public final class PluginActions {
     private JsonObject config(String plugin) throws IOException {
         Dictionary<String, Object> properties = propertiesOf(KeyCatalog.pid(plugin));
         JsonObject json = new JsonObject();
-        if (plugin.equals(ApiSettings.PLUGIN) && tokens.areRequired()) {
+        if (plugin.equals(ApiSettings.PLUGIN) && tokens.hasMain()) {
             json.add(Tokens.MAIN, HIDDEN);
         }
         Map<String, Object> sorted = new TreeMap<>();
@@ -264,8 +263,6 @@ public final class PluginActions {
                 properties.remove(key);
             } else if (!plugin.equals(ApiSettings.PLUGIN) || !key.equals(Tokens.MAIN)) {
                 properties.put(key, value);
-            } else {
-                MainTokenInput.check(value.toString());
             }
         });
         try {

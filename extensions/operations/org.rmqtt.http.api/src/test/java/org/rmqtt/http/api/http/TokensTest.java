@@ -108,7 +108,7 @@ class TokensTest {
         tokens.configure("");
 
         assertThat(List.of(tokens, open("a", "")))
-                .allMatch(each -> each.caller("api").isPresent() && each.areRequired());
+                .allMatch(each -> each.caller("api").isPresent() && each.hasMain());
         tokens.replaceMain("");
         tokens.configure("file");
         assertThat(List.of("api", "file"))
@@ -124,7 +124,7 @@ class TokensTest {
         for (Tokens each : List.of(tokens, open("a", "file"))) {
             assertThat(List.of("file", "api", "edited", ""))
                     .allMatch(secret -> each.caller(secret).isEmpty());
-            assertThat(each.areRequired()).isTrue();
+            assertThat(each.hasMain()).isTrue();
         }
         assertThat(open("a", "new").caller("new")).isPresent();
     }

@@ -28,6 +28,10 @@ import org.rmqtt.test.support.Seeds;
 class AccessHistoryTest {
     private static final int STEPS = 150;
     private static final List<String> ADMINISTRATORS = List.of("ada", "bob");
+
+    /** No step changes the last one, so that somebody can always grant access. */
+    private static final List<String> AUTHORS = List.of("ada", "bob", "root");
+
     private static final List<String> NAMES = List.of("ada", "bob", "carol", "dave");
 
     @TempDir
@@ -86,6 +90,7 @@ class AccessHistoryTest {
         void run() {
             NAMES.forEach(name -> cluster.node(1)
                     .set(name, ADMINISTRATORS.contains(name) ? Scope.ADMINISTER : Scope.READ, freshHash()));
+            cluster.node(1).set(AUTHORS.getLast(), Scope.ADMINISTER, freshHash());
             cluster.heal();
             cluster.committed().values().forEach(account -> everCommitted.add(account.hash()));
             cluster.onCommit = this::checkCommit;
@@ -192,10 +197,8 @@ class AccessHistoryTest {
             busy.add(node);
             String name = pick(NAMES);
             List<Scope> scopes = List.of(Scope.READ, ADMINISTRATORS.contains(name) ? Scope.ADMINISTER : Scope.OPERATE);
-            // the rule of the last administrator may refuse a pending withdrawal later
-            List<String> password = node.accounts.find(name).filter(any -> !ADMINISTRATORS.contains(name)).stream()
-                    .map(Account::hash)
-                    .toList();
+            List<String> password =
+                    node.accounts.find(name).stream().map(Account::hash).toList();
             switch (random.nextInt(8)) {
                 case 0, 1 -> set(node, name, pick(scopes), freshHash());
                 case 2 -> set(node, name, pick(scopes), null);
@@ -215,7 +218,7 @@ class AccessHistoryTest {
         }
 
         private int set(Node node, String name, Scope scope, String hash) {
-            String author = pick(ADMINISTRATORS);
+            String author = pick(AUTHORS);
             requested.add(name + scope);
             authors.put(hash, author);
             int status = TestCluster.status(() -> node.changes.set(node.signedIn(author), name, scope, hash));
@@ -259,7 +262,6 @@ class AccessHistoryTest {
                             .isLessThanOrEqualTo(inLog.get(name).scope());
                 });
             }
-            assertThat(node.accounts.existing()).anyMatch(Account::isAdministrator);
         }
 
         private void checkCommit(Snapshot before, Snapshot after) {
@@ -275,14 +277,13 @@ class AccessHistoryTest {
             }
             Map<String, Account> old = CommittedAccounts.of(before).accounts();
             Map<String, Account> next = CommittedAccounts.of(after).accounts();
-            assertThat(next.values()).anyMatch(Account::isAdministrator);
             next.forEach((name, account) -> {
                 Account previous = old.get(name);
                 assertThat(withdrawn).doesNotContain(account.hash());
                 if (!account.isRemoved() && everCommitted.add(account.hash())) {
                     assertThat(authors).as("the passwords in flight").containsKey(account.hash());
                     Account author = old.get(authors.get(account.hash()));
-                    assertThat(author.isAdministrator() || (author.equals(previous) && !author.isRemoved()))
+                    assertThat(!author.isRemoved() && (author.scope() == Scope.ADMINISTER || author.equals(previous)))
                             .as("%s may set the password of %s", author, name)
                             .isTrue();
                 }

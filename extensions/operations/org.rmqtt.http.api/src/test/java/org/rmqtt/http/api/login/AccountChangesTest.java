@@ -105,30 +105,29 @@ class AccountChangesTest {
     }
 
     @Test
-    void ofTwoParallelRemovalsTheSecondIsRefused() {
+    void ofTwoParallelRemovalsOfAnAccountTheSecondIsRefused() {
         createAdministrators();
         cluster.inFlight = () -> {
             cluster.inFlight = () -> Fate.CONFIRMED;
-            assertThat(second.remove("ada")).isEqualTo(200);
+            assertThat(second.remove("bob")).isEqualTo(200);
             return Fate.CONFIRMED;
         };
 
-        assertThat(first.remove("bob")).isEqualTo(409);
+        assertThat(first.remove("bob")).isEqualTo(404);
 
-        assertEverywhere("bob", "b administer");
+        assertEverywhere("bob", "");
     }
 
     @Test
-    void removalsOnBothSidesOfAPartitionLeaveOneAdministrator() {
+    void removalsOnBothSidesOfAPartitionBothApply() {
         createAdministrators();
         separateAll();
         assertThat(List.of(first.remove("ada"), third.remove("bob"))).containsOnly(200);
-        assertThat(first.remove("bob")).isEqualTo(409);
 
         cluster.heal();
 
         assertEverywhere("ada", "");
-        assertEverywhere("bob", "b administer");
+        assertEverywhere("bob", "");
     }
 
     @Test
@@ -362,20 +361,6 @@ class AccountChangesTest {
         cluster.heal();
 
         assertEverywhere("bob", "");
-    }
-
-    @Test
-    void aNodeWithoutAMainTokenStaysClosedWhenAnotherRemovesTheLastAccount() {
-        first.set("ada", Scope.ADMINISTER, "a");
-        first.tokens.configure("secret");
-
-        assertThat(first.remove("ada")).isEqualTo(200);
-        second.restart();
-
-        assertThat(second.accounts.requiresLogin()).isTrue();
-        second.tokens.configure("secret");
-        second.tick();
-        assertThat(second.accounts.requiresLogin()).isFalse();
     }
 
     @Test

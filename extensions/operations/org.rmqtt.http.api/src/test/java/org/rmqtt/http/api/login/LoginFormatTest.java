@@ -21,7 +21,7 @@ import org.rmqtt.test.support.format.Sample;
 
 class LoginFormatTest {
     private static Accounts open(Path data) {
-        return new Accounts(data.resolve("accounts"), () -> 1000, () -> false, () -> {});
+        return new Accounts(data.resolve("accounts"), () -> 1000);
     }
 
     @FormatSample(
@@ -33,9 +33,9 @@ class LoginFormatTest {
                         new ScopeLog.Snapshot("accounts", 6, Map.of("alice", Json.GSON.toJson(alice.at(300)))))
                 .encode(alice, new AccountChange.Id(400, 11));
         AccountChange change =
-                new AccountChange(new AccountChange.Id(600, 12), "author", "alice", Scope.READ, "", "hash", true);
+                new AccountChange(new AccountChange.Id(600, 12), "author", "alice", Scope.READ, "", "hash");
         AccountChange creation =
-                new AccountChange(new AccountChange.Id(700, 13), "author", "bob", Scope.READ, "other", null, false);
+                new AccountChange(new AccountChange.Id(700, 13), "author", "bob", Scope.READ, "other", null);
         Accounts accounts = open(data);
         accounts.update(state -> state.withLocal(creation, 1000));
         accounts.learn(CommittedAccounts.of(new ScopeLog.Snapshot("accounts", 7, Map.of("alice", value))));
@@ -50,8 +50,6 @@ class LoginFormatTest {
                 .join();
         sample.add("cluster configuration accounts/alice", value);
         sample.addFiles(data);
-        Account removed = new Account("carol", Scope.READ, "", 800);
-        sample.add("locked", new AccountFile(AccountState.EMPTY.withLatest(List.of(removed), 1000), true).bytes());
 
         assertThat(open(data).all()).isEqualTo(accounts.all());
         assertThat(open(data).state().pending()).containsExactly(change);

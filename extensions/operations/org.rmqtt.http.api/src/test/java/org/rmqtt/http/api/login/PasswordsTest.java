@@ -32,7 +32,7 @@ class PasswordsTest {
 
     @BeforeEach
     void createAccounts(@TempDir Path directory) {
-        accounts = new Accounts(directory.resolve("accounts"), () -> 1, () -> false, () -> {});
+        accounts = new Accounts(directory.resolve("accounts"), () -> 1);
         accounts.update(state -> state.withLatest(List.of(ADA, new Account("ops", Scope.READ, HASH, 1)), 1));
         passwords = new Passwords(accounts, () -> nanos);
     }

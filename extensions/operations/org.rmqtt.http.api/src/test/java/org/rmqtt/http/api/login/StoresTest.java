@@ -20,7 +20,7 @@ class StoresTest {
     private long now = 1000;
 
     private Accounts accounts() {
-        return new Accounts(directory.resolve("accounts"), () -> now, () -> false, () -> {});
+        return new Accounts(directory.resolve("accounts"), () -> now);
     }
 
     private void merge(Accounts accounts, Account account) {
@@ -42,7 +42,7 @@ class StoresTest {
         merge(accounts, stale);
         assertThat(accounts().find("ada")).contains(stale);
 
-        AccountChange removal = new AccountChange(new AccountChange.Id(now, 1), "ops", "ada", null, "", null, false);
+        AccountChange removal = new AccountChange(new AccountChange.Id(now, 1), "ops", "ada", null, "", null);
         accounts.updateDurably(state -> state.withLocal(removal, now));
         Accounts restarted = accounts();
         merge(restarted, stale);

@@ -148,7 +148,7 @@ final class TestCluster {
             ScopeCommitter committer = new ScopeCommitter(this, () -> usesLog);
             tokens = new Tokens(data.resolve("tokens"), mainToken, this::clock);
             tokenChanges = new TokenChanges(tokens, committer, queries, Runnable::run);
-            accounts = new Accounts(data.resolve("accounts"), this::clock, tokens::areRequired, () -> {});
+            accounts = new Accounts(data.resolve("accounts"), this::clock);
             LoginStore logins = new LoginStore(data.resolve("logins"), this::clock);
             replication = new Replication(queries, accounts, logins, committer::usesLog, Runnable::run);
             changes = new AccountChanges(accounts, committer, replication, id, () -> 0);
@@ -196,7 +196,9 @@ final class TestCluster {
         Caller signedIn(String name) {
             return new Caller(name, Scope.ADMINISTER, Caller.Kind.ACCOUNT, () -> {
                 changes.refresh();
-                if (accounts.find(name).filter(Account::isAdministrator).isEmpty()) {
+                if (accounts.find(name)
+                        .filter(account -> account.scope() == Scope.ADMINISTER)
+                        .isEmpty()) {
                     throw new ApiException(401, "authentication required");
                 }
             });

@@ -53,11 +53,4 @@ class FirstJoinFormatTest {
         running.reconcile();
         assertThat(start(false).check()).isFalse();
     }
-
-    @FormatSample(file = "files-that-earlier-releases-ignore/protected.txt", writers = AuthenticationMarker.class)
-    void authenticationMarker(Sample sample, @TempDir Path directory) throws IOException {
-        assertThat(new AuthenticationMarker(directory, () -> true).areCredentialsLost())
-                .isFalse();
-        sample.addFiles(directory);
-    }
 }
