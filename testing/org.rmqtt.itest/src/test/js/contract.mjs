@@ -43,7 +43,7 @@ async function call(path, method, { operationId: name, parameters, requestBody, 
   const own = { ...values, ...(/bridge|dead_letters/.test(name) && { plugin: "rmqtt-bridge-egress-mqtt" }), ...(/kick/.test(name) && { clientid: "nobody" }) };
   if (name === "delete_bridge") own.name = "unknown";
   if (name === "delete_owned") Object.assign(own, { data: "delayed", owner_type: "client", owner: "typed" });
-  const headers = { Authorization: "Bearer open", "Content-Type": "application/json" };
+  const headers = { Authorization: "Bearer token-of-the-test", "Content-Type": "application/json" };
   if (name === "get_delayed_publish_detail") Object.assign(own, (await (await fetch(url + "/api/v1/delayed_publishs", { headers })).json()).items[0]);
   if (name === "delete_listener") own.listener = "tcp.unknown";
   const query = new URLSearchParams(parameters.filter((each) => each.in === "query" && each.required).map((each) => [each.name, own[each.name]]));

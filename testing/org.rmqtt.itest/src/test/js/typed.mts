@@ -3,7 +3,7 @@ import createClient from "openapi-fetch";
 import type { paths } from "./api.mjs";
 
 declare const process: { argv: string[] };
-const api = createClient<paths>({ baseUrl: process.argv[2], headers: { Authorization: "Bearer open" } });
+const api = createClient<paths>({ baseUrl: process.argv[2], headers: { Authorization: "Bearer token-of-the-test" } });
 
 const { data, error } = await api.GET("/api/v1/sessions", { params: { query: { text: "typed", connected: true, sort: "since" } } });
 if (error) throw new Error(error.error);

@@ -144,6 +144,7 @@ class CommandCoverageIT {
 
     private void runOnARunningNode() throws Exception {
         run("shell", NODE + " --json --local plugins", 0, "\"rmqtt-cluster-raft\"");
+        run("dashboard", NODE, 1, "rmqtt-http-api, which serves the dashboard, is not running");
         run("cluster status", NODE, 0, "finalized");
         run("cluster finalize", NODE, 0, "is finalized");
         run(

@@ -285,7 +285,7 @@ class ConfigIT {
     }
 
     @Test
-    void theConsoleTakesNoDefaultPasswordAndKeepsOnlyAHash(@TempDir Path own) throws Exception {
+    void theConsoleAcceptsTheGeneratedTokenAndNoDefaultPassword(@TempDir Path own) throws Exception {
         String password;
         try (BrokerProcess first = BrokerProcess.in(own).start()) {
             password = first.consolePassword();
@@ -293,11 +293,11 @@ class ConfigIT {
             assertThat(new Console(first, "").get("/bundles").statusCode()).isEqualTo(401);
             assertThat(new Console(first, password).get("/bundles").statusCode())
                     .isEqualTo(200);
-            assertThat(Files.readString(own.resolve("data/console.password"))).doesNotContain(password);
+            assertThat(first.output()).doesNotContain(password);
             first.terminate();
         }
         try (BrokerProcess again = BrokerProcess.in(own).start()) {
-            assertThat(again.output()).doesNotContain("Generated the web console password");
+            assertThat(again.output()).doesNotContain("Generated the administrator's token");
             assertThat(new Console(again, password).get("/bundles").statusCode())
                     .isEqualTo(200);
         }

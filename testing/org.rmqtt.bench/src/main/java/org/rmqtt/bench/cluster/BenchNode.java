@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,11 +39,13 @@ public final class BenchNode {
     /** The name of its cluster plug-in, or null. */
     private String cluster;
 
-    private final Map<String, String> environment = new TreeMap<>();
+    /** It is configured, because earlier releases generate theirs differently. */
+    private final String password = UUID.randomUUID().toString();
+
+    private final Map<String, String> environment = new TreeMap<>(Map.of("RMQTT_CONSOLE_PASSWORD", password));
     private String host = "127.0.0.1";
 
     private ChildProcess process;
-    private String password;
 
     public final int id;
     public final int mqttPort = freePort();
@@ -209,14 +212,6 @@ public final class BenchNode {
     }
 
     private String status() throws IOException, InterruptedException {
-        if (password == null) {
-            Matcher shown =
-                    Pattern.compile("Generated the web console password (\\S+)").matcher(Files.readString(log()));
-            if (!shown.find()) {
-                throw new IOException("node " + id + " did not log a console password");
-            }
-            password = shown.group(1);
-        }
         String user = Base64.getEncoder().encodeToString(("admin:" + password).getBytes(StandardCharsets.UTF_8));
         HttpResponse<String> answer = http.send(
                 HttpRequest.newBuilder(

@@ -193,14 +193,21 @@ entries = [{local.topic_filter = '%s', remote.topic = 'bench'}]
         broker.settle();
     }
 
+    /** The previous release generates none, and needs none. */
+    private static String adminToken(BrokerUnderTest broker) throws IOException {
+        Path file = Path.of(broker.command().get(broker.command().indexOf("--data-dir") + 1), "admin-token");
+        return Files.exists(file) ? Files.readString(file).strip() : "none";
+    }
+
     static void await(BrokerUnderTest.Running broker, String method, String path, Predicate<String> wanted)
             throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(
-                        "http://127.0.0.1:" + (broker.broker().port() + Brokers.HTTP_PORTS) + "/api/v1" + path))
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         while (true) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(
+                            "http://127.0.0.1:" + (broker.broker().port() + Brokers.HTTP_PORTS) + "/api/v1" + path))
+                    .header("Authorization", "Bearer " + adminToken(broker.broker()))
+                    .method(method, HttpRequest.BodyPublishers.noBody())
+                    .build();
             String answer = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
                     .handle((response, failure) -> response == null
                             ? failure.toString()

@@ -65,7 +65,8 @@ class AccessPagesIT {
                     .singleElement()
                     .asString()
                     .contains("WARN", advice);
-            browser.open("http://127.0.0.1:" + broker.httpPort() + "/")
+            browser.signIn(broker)
+                    .open("http://127.0.0.1:" + broker.httpPort() + "/")
                     .awaitText(advice)
                     .picture("open");
 

@@ -85,19 +85,22 @@ class AuthFileIT {
             for (String file : List.of("config/passwd", "data/config/users", "data/bans", "data/http-api-tokens")) {
                 Files.createDirectories(directory.resolve(file + ".new/occupied"));
             }
-            Api secured = new Api(broker, "Authorization", "Bearer hush");
+            Api secured = new Api(broker, "Authorization", "Bearer hush-main-api-token");
 
             assertThat(List.of(
                             open.call("DELETE", "/users?username=pump", null),
                             open.post("/bans", "{\"kind\": \"username\", \"value\": \"eve\", \"duration\": \"1h\"}"),
                             open.call(
-                                    "PUT", "/plugins/all/rmqtt-http-api/config", "{\"http_bearer_token\": \"hush\"}")))
+                                    "PUT",
+                                    "/plugins/all/rmqtt-http-api/config",
+                                    "{\"http_bearer_token\": \"hush-main-api-token\"}")))
                     .allSatisfy(AuthFileIT::assertNotPersisted);
             assertThat(code(broker, "pump", "pw")).isEqualTo(BAD_CREDENTIALS);
-            assertThat(open.get("/bans").status()).isEqualTo(401);
+            assertThat(secured.get("/bans").status()).isEqualTo(200);
 
             assertNotPersisted(
                     secured.call("PUT", "/plugins/1/rmqtt-http-api/config", "{\"http_bearer_token\": null}"));
+            assertThat(secured.get("/bans").status()).isEqualTo(401);
             assertThat(open.get("/bans").text()).contains("eve");
         }
     }

@@ -46,6 +46,7 @@ class DashboardSetupIT {
         browser = new Browser(
                 BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"),
                 directory.resolve("driver.log"));
+        browser.signIn(broker);
         go("overview");
     }
 

@@ -173,9 +173,8 @@ class FailClosedIT {
 
     @Test
     void onlyAnAdministratorTouchesTheSessionsOfTheBroker() throws Exception {
-        try (BrokerProcess broker =
-                guarded().plugin("rmqtt-http-api", "http_bearer_token = 'root'").start()) {
-            Api root = new Api(broker, "Authorization", "Bearer root");
+        try (BrokerProcess broker = guarded().start()) {
+            Api root = new Api(broker);
             String token = root.post("/tokens", json("{'name': 'op', 'scope': 'operate', 'duration': '1d'}"))
                     .object()
                     .get("token")

@@ -122,8 +122,8 @@ class SharedConfigIT {
         change(api, "PUT", BRIDGE + "/resume", null);
         change(api, "PUT", "/plugins/all/" + SYS + "/load", null);
         change(api, "PUT", "/plugins/all/rmqtt-web-hook/config", "{'hmac_secret': 'hush-hook'}");
-        change(api, "PUT", "/plugins/all/rmqtt-http-api/config", "{'http_bearer_token': 'hush-main'}");
-        Api main = new Api(nodes.node(1), "Authorization", "Bearer hush-main");
+        change(api, "PUT", "/plugins/all/rmqtt-http-api/config", "{'http_bearer_token': 'hush-main-api-token'}");
+        Api main = new Api(nodes.node(1), "Authorization", "Bearer hush-main-api-token");
         String token = main.post("/tokens", json("{'name': 'ci', 'scope': 'administer', 'duration': '1h'}"))
                 .object()
                 .get("token")
@@ -136,7 +136,7 @@ class SharedConfigIT {
                             code(nodes.node(3), "bob", "pw"), code(nodes.node(3), "ada", "pw"), publish(3, "valve/1")))
                     .containsExactly(BAD_CREDENTIALS, 0, NOT_AUTHORIZED);
             Api third = new Api(nodes.node(3), "Authorization", "Bearer " + token);
-            assertThat(api(3).get("/users").status()).isEqualTo(401);
+            assertThat(Api.anonymous(nodes.node(3)).get("/users").status()).isEqualTo(401);
             assertThat(third.get("/plugins/3/" + SYS).text()).contains("ACTIVE");
             assertThat(third.get("/plugins/3/rmqtt-bridge-egress-mqtt/config").text())
                     .contains("paused\":false");
@@ -168,7 +168,7 @@ class SharedConfigIT {
         console.configure("org.rmqtt.sys.topic", "publish_interval", "13s");
         api(3).await(config, answer -> answer.text().contains("13s"));
         assertThat(nodes.node(3).command("", "shell", "--data-dir", "data", "config", "history"))
-                .containsSubsequence("admin (console)", "12s", "13s", "(shell)", "11s", "12s", "(API)");
+                .containsSubsequence("admin (console)", "12s", "13s", "(shell)", "11s", "12s", "admin-token");
 
         assertThat(api(3).post("/config/history/" + first + "/rollback", null))
                 .satisfies(answer -> assertThat(answer.status()).isEqualTo(409))
@@ -206,7 +206,8 @@ class SharedConfigIT {
         try (Browser browser = new Browser(
                 BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"),
                 directory.resolve("driver.log"))) {
-            browser.open("http://127.0.0.1:" + nodes.node(1).httpPort() + "/dashboard/#plugins")
+            browser.signIn(nodes.node(1))
+                    .open("http://127.0.0.1:" + nodes.node(1).httpPort() + "/dashboard/#plugins")
                     .click("//tr[@data-key='" + SYS + "']//button[.='Start']")
                     .click("//dialog//button[.='Start']");
             api(3).await("/plugins/3/" + SYS, answer -> answer.text().contains("ACTIVE"));

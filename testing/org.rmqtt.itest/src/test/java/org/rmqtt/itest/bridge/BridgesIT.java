@@ -288,7 +288,8 @@ class BridgesIT {
                         folder.resolve("browser.log"));
                 Probe here = new Probe("p", near.port());
                 Probe there = new Probe("p", far.port(), "d")) {
-            browser.open("http://127.0.0.1:" + near.process.httpPort() + "/dashboard/#bridges")
+            browser.signIn(near.process)
+                    .open("http://127.0.0.1:" + near.process.httpPort() + "/dashboard/#bridges")
                     .awaitText("connection refused")
                     .click(card.formatted("Pause"))
                     .awaitText("paused");

@@ -122,7 +122,8 @@ class ExpressionsIT {
                         BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"),
                         directory.resolve("browser.log"));
                 Probe probe = new Probe("live", broker.port())) {
-            browser.open("http://127.0.0.1:" + broker.process.httpPort() + "/dashboard/#bridges")
+            browser.signIn(broker.process)
+                    .open("http://127.0.0.1:" + broker.process.httpPort() + "/dashboard/#bridges")
                     .click("//button[.='Add a bridge']")
                     .click("//option[@value='egress-sql']")
                     .type(field("url"), "jdbc:postgresql://127.0.0.1:" + BrokerProcess.freePort() + "/plant")

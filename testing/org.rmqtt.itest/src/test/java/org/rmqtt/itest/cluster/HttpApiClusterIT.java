@@ -377,11 +377,11 @@ class HttpApiClusterIT {
             assertThat(open.call(
                                     "PUT",
                                     "/plugins/" + node + "/rmqtt-http-api/config",
-                                    "{\"http_bearer_token\":\"set-by-api\"}")
+                                    "{\"http_bearer_token\":\"set-through-the-api\"}")
                             .status())
                     .isEqualTo(200);
         }
-        Api main = as(nodes.node(1), "set-by-api");
+        Api main = as(nodes.node(1), "set-through-the-api");
         String operate = createToken(main, "operate");
         assertThat(as(nodes.node(3), operate)
                         .post("/mqtt/publish", "{\"topic\":\"t\"}")
@@ -400,7 +400,10 @@ class HttpApiClusterIT {
         Api reader = as(nodes.node(3), read);
         reader.await("/tokens/own", answer -> answer.status() == 200);
         assertThat(as(nodes.node(3), operate).get("/clients").status()).isEqualTo(401);
-        assertThat(new Api(nodes.node(3)).get("/clients").status()).isEqualTo(401);
+        assertThat(Api.anonymous(nodes.node(3)).get("/clients").status()).isEqualTo(401);
+        assertThat(as(nodes.node(3), nodes.node(1).adminToken()).get("/clients").status())
+                .as("the generated token of another node")
+                .isEqualTo(401);
         for (JsonElement each : reader.get("").json().getAsJsonArray()) {
             String method = each.getAsJsonObject().get("method").getAsString();
             String path = each.getAsJsonObject()
@@ -416,7 +419,8 @@ class HttpApiClusterIT {
             }
         }
         main.await("/audit", answer -> answer.text().contains("\"node_id\":3,\"token\":\"operate\""));
-        assertThat(main.get("/audit").text() + nodes.node(1).output()).doesNotContain(read, operate, "set-by-api");
+        assertThat(main.get("/audit").text() + nodes.node(1).output())
+                .doesNotContain(read, operate, "set-through-the-api");
     }
 
     @Test
@@ -427,7 +431,7 @@ class HttpApiClusterIT {
         String second = Visitor.url(nodes.node(2));
         String third = Visitor.url(nodes.node(3));
         String password = "confidential";
-        as(nodes.node(1), "set-by-api")
+        as(nodes.node(1), "set-through-the-api")
                 .post("/accounts", "{\"name\":\"root\",\"scope\":\"administer\",\"password\":\"confidential\"}");
         Visitor root = new Visitor().signIn(second, "root", password);
         root.call("POST", third + "/api/v1/accounts", Map.of("name", "ada", "scope", "read", "password", password));
@@ -463,7 +467,7 @@ class HttpApiClusterIT {
     private static List<Integer> createTheSameTokenOnAllNodesAtOnce() throws Exception {
         List<FutureTask<Integer>> requests = new ArrayList<>();
         for (int node = 1; node <= 3; node++) {
-            Api api = as(nodes.node(node), "set-by-api");
+            Api api = as(nodes.node(node), "set-through-the-api");
             requests.add(new FutureTask<>(
                     () -> api.post("/tokens", "{\"name\":\"parallel\",\"scope\":\"read\",\"duration\":\"1d\"}")
                             .status()));

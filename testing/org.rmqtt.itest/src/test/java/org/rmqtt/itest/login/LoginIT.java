@@ -34,7 +34,7 @@ import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.test.support.Await;
 
-/** Accounts and single sign-on on one node that has no token. The first test creates the account that the others use. */
+/** Accounts and single sign-on on one node without a configured token. The first test creates the account that the others use. */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LoginIT {
@@ -108,18 +108,25 @@ class LoginIT {
 
     @Test
     @Order(1)
-    void aNewUserCreatesTheFirstAccountAndAColleagueSignsInBehindABalancer() throws Exception {
+    void aNewUserFollowsALinkAndCreatesAnAccountAndAColleagueSignsInBehindABalancer() throws Exception {
         Path pictures = BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures");
         try (Browser browser = new Browser(pictures, directory.resolve("driver.log"));
                 Balancer balancer = new Balancer(List.of(url))) {
-            browser.open(url).click("//nav//a[.='Create the first account']").awaitText("It has full access");
-            browser.picture("first-account")
+            browser.open(url).awaitText("Run rmqttd dashboard").picture("first-sign-in");
+            Await.until("the shell listens", () -> Files.exists(directory.resolve("data/shell")));
+            String link = broker.command("", "dashboard", "--data-dir", "data").strip();
+            assertThat(link).startsWith(url + "/dashboard/#sign-in=");
+            browser.open("about:blank").open(link).awaitText("Messages in/s");
+            assertThat(browser.evaluate("location.hash").getAsString()).isEqualTo("#overview");
+            browser.click("//nav//a[.='Accounts']")
                     .type("//input[@name='name']", "admin")
+                    .click("//select[@name='scope']/option[@value='administer']")
                     .type("//input[@name='password']", PASSWORD + Browser.ENTER)
-                    .awaitText("Signed in")
+                    .awaitText("Change password")
                     .picture("accounts");
             assertThat(browser.evaluate("document.cookie").getAsString()).isEmpty();
-            assertThat(new Api(broker).get("/clients").status()).isEqualTo(401);
+            assertThat(Api.anonymous(broker).get("/clients").status()).isEqualTo(401);
+            assertThat(broker.output()).doesNotContain(link.substring(link.indexOf('=') + 1));
             configure(provider, Map.of());
 
             browser.click("//nav//a[.='Web console']").awaitText("org.rmqtt.oidc");
@@ -128,6 +135,7 @@ class LoginIT {
                     .awaitText("single sign-on")
                     .picture("sign-in");
             assertThat(browser.obstacles()).isEmpty();
+            browser.open(link).awaitText("This link has expired or was already used.");
             browser.type("//input[@name='name']", "admin")
                     .type("//input[@name='password']", "wrong" + Browser.ENTER)
                     .awaitText("bad user name or password")
@@ -153,26 +161,23 @@ class LoginIT {
     }
 
     @Test
-    void theLastAdministratorStaysAndAnEmptyTokenIsNone() throws Exception {
+    void anEmptyTokenIsNoneAndANamedOneDoesNotOpenTheConsole() throws Exception {
         Visitor administrator = administrator();
 
-        assertThat(administrator
-                        .send("DELETE", api + "/accounts?name=admin", Map.of())
-                        .statusCode())
-                .isEqualTo(409);
-        assertThat(administrator
-                        .send("POST", api + "/accounts", Map.of("name", "admin", "scope", "read"))
-                        .statusCode())
-                .isEqualTo(409);
         assertThat(new Visitor()
                         .get(api + "/clients", "Authorization", "Bearer ")
                         .statusCode())
                 .isEqualTo(401);
         assertThat(new Visitor().get(url + "/system/health").statusCode()).isEqualTo(401);
         String token = Visitor.field(
-                administrator.call("POST", api + "/tokens", Map.of("name", "ci", "scope", "read", "duration", "1d")),
+                administrator.call(
+                        "POST", api + "/tokens", Map.of("name", "ci", "scope", "administer", "duration", "1d")),
                 "token");
         new Visitor().call("GET", api + "/clients", Map.of(), "Authorization", "Bearer " + token);
+        assertThat(new Visitor()
+                        .get(url + "/system/console/bundles", "Authorization", "Bearer " + token)
+                        .statusCode())
+                .isEqualTo(401);
     }
 
     @Test
@@ -377,7 +382,7 @@ class LoginIT {
 
         assertThat(shown)
                 .contains("Signed in: colleague (oidc)")
-                .doesNotContain("confidential", "$2y$")
+                .doesNotContain("confidential", "$2y$", broker.adminToken())
                 .doesNotContain(administrator.cookies().values());
     }
 }

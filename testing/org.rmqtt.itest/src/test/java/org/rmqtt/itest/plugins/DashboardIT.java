@@ -23,7 +23,9 @@ class DashboardIT {
     void anOperatorSignsInLooksAndSteers() throws Exception {
         Path pictures = BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures");
         try (BrokerProcess broker = BrokerProcess.in(directory)
-                        .plugin("rmqtt-http-api", "http_bearer_token = \"open\"\nmetrics_sample_interval = \"1s\"\n")
+                        .plugin(
+                                "rmqtt-http-api",
+                                "http_bearer_token = \"token-of-the-test\"\nmetrics_sample_interval = \"1s\"\n")
                         .plugin(
                                 "rmqtt-queue",
                                 "[[queues]]\nname = 'orders'\ntopic_filter = 'shop/+/order'\nmax_deliveries = 1\nack_timeout = '1h'\n")
@@ -37,7 +39,7 @@ class DashboardIT {
             browser.open(url).awaitText("HTTP API token");
             browser.type("//input[@name='token']", "wrong").click("//button[.='Sign in']");
             browser.awaitText("This token is invalid");
-            browser.type("//input[@name='token']", "open").click("//button[.='Sign in']");
+            browser.type("//input[@name='token']", "token-of-the-test").click("//button[.='Sign in']");
             browser.awaitText("Messages in/s").awaitText("p99 latency").picture("overview");
 
             browser.click("//nav//a[.='Clients']").awaitText("<b>seen</b>").picture("clients");
@@ -90,11 +92,14 @@ class DashboardIT {
                     .type("//input[@name='token']", secret + Browser.ENTER);
             browser.click("//nav//a[.='Plug-ins']").awaitText("rmqtt-sys-topic");
             assertThat(browser.text()).doesNotContain("Configure", "Trace", "Audit log", "Administration");
+            seen.retain("site/3/state", "confidential");
+            browser.click("//nav//a[.='Retained messages']").awaitText("Payloads require the scope operate.");
+            assertThat(browser.text()).contains("site/3/state").doesNotContain("confidential");
             browser.click("//nav//div[h2='Messages']/a[.='Topics']")
                     .awaitText("Live values require the scope operate.")
                     .type("//input[@name='watched']", "none/#" + Browser.ENTER)
                     .await("document.querySelector('.tree').innerText === 'No entries.'");
-            browser.click("//button[.='Sign out']").type("//input[@name='token']", "open" + Browser.ENTER);
+            browser.click("//button[.='Sign out']").type("//input[@name='token']", "token-of-the-test" + Browser.ENTER);
             browser.click("//nav//a[.='Audit log']").awaitText("PUT /api/v1/plugins/1/rmqtt-sys-topic/unload");
 
             browser.click("//nav//a[.='Listeners']").awaitText("tcp.external");

@@ -40,7 +40,7 @@ class HttpApiBadInputIT {
     @BeforeAll
     static void start() throws Exception {
         broker = BrokerProcess.in(directory)
-                .plugin(NAME, "max_body_size = \"100KB\"\n")
+                .plugin(NAME, "max_body_size = \"100KB\"\nhttp_allow_anonymous = true\n")
                 // its figures would count as published messages
                 .plugin("rmqtt-sys-topic", "publish_qos = 1\npublish_interval = \"1d\"\n")
                 .start();
@@ -226,21 +226,21 @@ class HttpApiBadInputIT {
                 .isEqualTo(415);
         int mark = broker.mark();
         assertThat(raw("DELETE", "/api/v1/clients/witness", "evil.example"))
-                .contains("403")
+                .contains("401")
                 .contains("names evil.example");
-        assertThat(new Api(broker, "X-Forwarded-For", "192.0.2.7")
+        assertThat(Api.anonymous(broker, "X-Forwarded-For", "192.0.2.7")
                         .get("/clients")
                         .status())
-                .isEqualTo(403);
+                .isEqualTo(401);
         api.await("/system/health", answer -> answer.status() == 200);
-        assertThat(raw("GET", "/system/health", "evil.example")).contains("403").contains("names evil.example");
+        assertThat(raw("GET", "/system/health", "evil.example")).contains("401").contains("names evil.example");
         assertThat(raw("GET", "/system/health", "localhost"))
                 .contains("200")
                 .doesNotContain("Access-Control-Allow-Origin");
         broker.awaitLine(
                 mark,
                 line -> line.contains("WARN")
-                        && line.contains("audit DELETE /api/v1/clients/witness from 127.0.0.1: 403"));
+                        && line.contains("audit DELETE /api/v1/clients/witness from 127.0.0.1: 401"));
     }
 
     @Test

@@ -43,13 +43,13 @@ class JarUploadIT {
                     .key("plugins.allow_upload", "true")
                     .key("plugins.max_upload_size", "'2MB'")
                     .plugin("rmqtt-cluster-broadcast", cluster)
-                    .plugin("rmqtt-http-api", "http_bearer_token = 'open'")
+                    .plugin("rmqtt-http-api", "http_bearer_token = 'token-of-the-test'")
                     .arguments("--id", "" + node, "--plugins-dir", "" + Files.createDirectory(jars(node)))
                     .launch());
         }
         NODES.forEach(node -> node.awaitLine(line -> line.contains("Banner RMQTT")));
-        first = new Api(NODES.get(0), "Authorization", "Bearer open");
-        second = new Api(NODES.get(1), "Authorization", "Bearer open");
+        first = new Api(NODES.get(0), "Authorization", "Bearer token-of-the-test");
+        second = new Api(NODES.get(1), "Authorization", "Bearer token-of-the-test");
         for (Api api : List.of(first, second)) {
             api.await(
                     "/jars",
@@ -180,7 +180,7 @@ class JarUploadIT {
         Api operator = new Api(NODES.get(0), "Authorization", "Bearer " + token);
         byte[] jar = jar("rmqtt-denied", "1", 1);
 
-        assertThat(new Api(NODES.get(0)).upload("/jars", jar).status()).isEqualTo(401);
+        assertThat(Api.anonymous(NODES.get(0)).upload("/jars", jar).status()).isEqualTo(401);
         assertThat(List.of(
                         operator.upload("/jars", jar),
                         operator.get("/jars"),
@@ -227,7 +227,7 @@ class JarUploadIT {
                 BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/dashboard"),
                 directory.resolve("chromedriver.log"))) {
             browser.open("http://127.0.0.1:" + NODES.get(0).httpPort() + "/dashboard/#plugins")
-                    .type("//input[@name='token']", "open" + Browser.ENTER)
+                    .type("//input[@name='token']", "token-of-the-test" + Browser.ENTER)
                     .click("//button[.='Upload a jar']")
                     .type("//dialog//input[@type='file']", broken.toString())
                     .click("//dialog//button[.='Upload']")

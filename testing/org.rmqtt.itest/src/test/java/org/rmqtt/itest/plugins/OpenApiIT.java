@@ -40,7 +40,7 @@ class OpenApiIT {
                 .key("listener.tcp.external.mqueue_rate_limit", "'1,10ms'")
                 .plugin("rmqtt-auth-file", "")
                 .plugin("rmqtt-queue", "[[queues]]\nname = 'far'\ntopic_filter = 'a/#'\n")
-                .plugin("rmqtt-http-api", "http_bearer_token = 'open'")
+                .plugin("rmqtt-http-api", "http_bearer_token = 'token-of-the-test'")
                 .plugin(
                         "rmqtt-bridge-egress-mqtt",
                         "[[bridges]]\nenable = true\nname = 'far'\nserver = '127.0.0.1:" + BrokerProcess.freePort()
@@ -54,7 +54,7 @@ class OpenApiIT {
         peer.publish("$delayed/3600/later", 1, "x");
         try (Peer limited = Peer.of(5, "limited").connect(broker.port())) {
             limited.subscribe("echo", 0);
-            Api api = new Api(broker, "Authorization", "Bearer open");
+            Api api = new Api(broker, "Authorization", "Bearer token-of-the-test");
             Await.until("a client is throttled", () -> {
                 for (int i = 0; i < 10; i++) {
                     limited.sendPublish(0, "echo", 0, Props.none(), "");
@@ -123,7 +123,7 @@ class OpenApiIT {
 
                 class Use {
                     public static void main(String[] args) throws Exception {
-                        ApiClient client = new ApiClient().setRequestInterceptor(each -> each.header("Authorization", "Bearer open"));
+                        ApiClient client = new ApiClient().setRequestInterceptor(each -> each.header("Authorization", "Bearer token-of-the-test"));
                         client.updateBaseUri(args[0]);
                         DefaultApi api = new DefaultApi(client);
                         api.publish(new Publish().topic("java").payload("hi").qos(1).retain(true));

@@ -173,6 +173,7 @@ class OperationIT {
     private static Map<String, byte[]> unzip(BrokerProcess broker, String path) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + broker.httpPort() + "/api/v1" + path))
+                .header("Authorization", "Bearer " + broker.adminToken())
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
         Map<String, byte[]> files = new TreeMap<>();

@@ -96,7 +96,7 @@ class OperatorIT {
                         BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"),
                         directory.resolve("driver.log"))) {
             nodes = cluster;
-            browser = chromium.size(1440, 900);
+            browser = chromium.size(1440, 900).signIn(nodes.node(1));
             url = "http://127.0.0.1:" + nodes.node(1).httpPort() + "/dashboard/#";
             // the internal session that stores the delayed message is not one of the 500
             for (int i = 1; i < 499; i++) {
