@@ -80,7 +80,6 @@ final class ProductionChecklist {
     }
 
     private List<ChecklistItem> access() {
-        String console = "Save or set the web console's password";
         return List.of(
                 checked(
                         "Refuse anonymous clients",
@@ -92,10 +91,8 @@ final class ProductionChecklist {
                         listeners(
                                 each -> each.isPlaintextListener() && !each.isLoopbackListener(),
                                 " accepts connections without TLS")),
-                checked("Use HTTPS and a token if the HTTP server listens beyond loopback", httpServer()),
-                Configured.of(loaded, "org.rmqtt.console").has("password")
-                        ? checked(console, List.of())
-                        : manual(console),
+                checked("Use HTTPS if the HTTP server listens beyond loopback", httpServer())
+                        .withWarnings(anonymousApi()),
                 directories(),
                 securityPlugins());
     }
@@ -234,9 +231,16 @@ final class ProductionChecklist {
         List<String> findings = new ArrayList<>();
         if (!ConfigValues.isLoopback(http.text("org.apache.felix.http.host"))) {
             findings.addAll(finding(!http.has("cert") || !http.has("key"), "http.cert or http.key is not set"));
-            findings.addAll(unsetInApi("http_bearer_token", " is not set"));
         }
         return findings;
+    }
+
+    private List<String> anonymousApi() {
+        return api
+                .filter(plugin -> Configured.plugin(loaded, plugin).isTrue("http_allow_anonymous"))
+                .map(plugin -> plugin + ": http_allow_anonymous is true, so every local user can be an administrator")
+                .stream()
+                .toList();
     }
 
     private ChecklistItem directories() {

@@ -17,9 +17,14 @@ import org.rmqtt.config.key.NodeProperties;
 import org.rmqtt.config.key.Paths;
 import org.rmqtt.config.key.TablePath;
 import org.rmqtt.support.toml.Canonical;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The settings of all plug-ins, as {@code plug-in/key}. Thread-safe. */
 final class SettingsScope implements ConfigScope {
+    private static final Logger LOG = LoggerFactory.getLogger(SettingsScope.class);
+    private static final String API_TOKEN = "rmqtt-http-api/http_bearer_token";
+
     private final NodeProperties node;
     private final KeyCatalog keys;
     private final Supplier<LocalKeys> localKeys;
@@ -80,8 +85,20 @@ final class SettingsScope implements ConfigScope {
     public void apply(Map<String, String> changes) throws IOException {
         Map<String, String> differing = withOrphansRemoved(changes);
         differing.entrySet().removeIf(change -> Objects.equals(change.getValue(), values().get(change.getKey())));
+        skipWeakToken(differing);
         for (Map.Entry<String, Map<String, Object>> plugin : decode(differing).entrySet()) {
             node.change(KeyCatalog.pid(plugin.getKey()), plugin.getValue());
+        }
+    }
+
+    /** An earlier release may have committed an API token that this one rejects. It must not hold up the other settings. */
+    private void skipWeakToken(Map<String, String> changes) {
+        String token = changes.get(API_TOKEN);
+        try {
+            decode(token == null ? Map.of() : Map.of(API_TOKEN, token));
+        } catch (IllegalArgumentException e) {
+            changes.remove(API_TOKEN);
+            LOG.warn("Ignoring the API token of the cluster configuration; set a new one: {}", e.getMessage());
         }
     }
 

@@ -221,7 +221,28 @@ public final class Loader {
     }
 
     private void take(String pid, DeclaredKey key, String path, Object raw, Source source, Where where) {
-        convert(key, path, raw, where).ifPresent(value -> put(pid, key.name(), value, source, where.text()));
+        if (source == Source.RUN_TIME && path.equals("http_bearer_token")) {
+            takeStoredToken(pid, key, path, raw, where);
+        } else if (path.equals("console.password") && raw instanceof Number) {
+            // the key's own name does not tell it from the password of another server, which may be a number
+            findings.add(Severity.ERROR, where, path + " = ...: it must be a string; put it in quotes");
+        } else {
+            convert(key, path, raw, where).ifPresent(value -> put(pid, key.name(), value, source, where.text()));
+        }
+    }
+
+    /**
+     * An override was valid when it was stored, but an earlier release may have had weaker rules. An invalid one must neither prevent the
+     * start nor give way to the token that it has replaced, so its component gets it, and refuses it.
+     */
+    private void takeStoredToken(String pid, DeclaredKey key, String path, Object raw, Where where) {
+        Object value = raw;
+        try {
+            value = key.convert(raw);
+        } catch (IllegalArgumentException e) {
+            findings.add(Severity.FLAW, where, path + " is unusable: " + e.getMessage());
+        }
+        put(pid, key.name(), value, Source.RUN_TIME, where.text());
     }
 
     /** Empty if the key has no effect or the value is invalid, which is reported. */

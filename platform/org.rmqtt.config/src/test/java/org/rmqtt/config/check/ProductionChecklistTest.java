@@ -180,7 +180,6 @@ class ProductionChecklistTest {
             main | per_second = 5 | per_second = 0 | listener.tls.a has neither max_publishes_per_second
             main | max_connections_per_address = 7 | "" | listener.tls.a.max_connections_per_address is unlimited
             main | ticket_secret_file = 't' | "" | listener.tls.a.ticket_secret_file is not set
-            rmqtt-http-api | 't' | '' | http_bearer_token is not set
             rmqtt-http-api | message_expiry_interval = '0' | "" | rmqtt-http-api: message_expiry_interval is not set
             rmqtt-session-storage | 1GB | 0 | storage.disk.max_size is not set
             rmqtt-session-storage | disk.max_size = '1GB' | type = 'ram' | sessions are not persisted
