@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -32,6 +33,7 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.host.Host;
+import org.rmqtt.support.file.Terminal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -223,6 +225,7 @@ public final class Banner {
         }
         if (http != null && isApiOpen()) {
             lines.add(String.format("  %-18s %s", "dashboard", url(http, "/dashboard/")));
+            lines.add(String.format("  %-18s %s", "sign in", "rmqttd dashboard prints a link"));
         }
         lines.add(String.format("  %-18s %s", "plug-ins", plugins(plugins)));
         lines.add(String.format("  %-18s %s", "data", Host.dataDirectory(context)));
@@ -231,6 +234,19 @@ public final class Banner {
             lines.add(String.format("  %-18s %s", "configuration", file == null ? "built in" : file));
         }
         LOG.info("{}", summary(lines));
+        if (http != null && Terminal.isOutputUnlogged()) {
+            printSignInLink();
+        }
+    }
+
+    /** It bypasses the log, because the link is a credential. */
+    private void printSignInLink() throws InvalidSyntaxException {
+        ServiceReference<?>[] commands =
+                context.getServiceReferences(Supplier.class.getName(), "(osgi.command.function=dashboard)");
+        if (commands != null && context.getService(commands[0]) instanceof Supplier<?> links) {
+            System.out.printf("%nOpen the dashboard (this link works once, for ten minutes):%n  %s%n%n", links.get());
+            context.ungetService(commands[0]);
+        }
     }
 
     private String url(InetSocketAddress http, String path) {
