@@ -21,7 +21,6 @@ public enum DataFormat {
     NODE_PORT(BrokerState.FIRST_LEVEL, "9e5b7ec2", "wire/peer.proto"),
     OPERATOR_QUERIES(BrokerState.FIRST_LEVEL),
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "2fe62573", "broadcast.proto"),
-    CONSOLE_PASSWORD(BrokerState.FIRST_LEVEL),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL),
     JOURNAL_RECORDS(BrokerState.KEEPS_INBOXES, "bcec7fe3", "kept.proto", "stored.proto"),
     JOURNAL_FILES(BrokerState.KEEPS_INBOXES),
