@@ -84,6 +84,9 @@ record CommandLineOptions(
         if (parent != null && parent.name().equals("store")) {
             return StoreRequest.of(result);
         }
+        if (parent != null && parent.name().equals("user")) {
+            return new UserRequest(result.matchedPositionalValue(0, ""));
+        }
         if (parent != null && parent.name().equals("cert")) {
             return SetupRequest.of("cert " + name, result);
         }

@@ -28,6 +28,12 @@ final class CommandSpecs {
         root.subcommand("stop", "Shuts a running node down gracefully, and waits until it has exited.")
                 .nodeOptions();
         addStore(root);
+        root.subcommand("user", "Manages the MQTT users of a running broker or cluster.")
+                .subcommand(
+                        "add",
+                        "Adds a user on all nodes, and prints its generated password once. Starts rmqtt-auth-file if necessary.")
+                .parameter("NAME", "The user name.")
+                .nodeOptions();
         return root.spec();
     }
 

@@ -23,6 +23,7 @@ final class ShellHelp {
             Change the cluster:
               publish [-q QOS] [-r] TOPIC TEXT  publishes a message; -r retains it
               kick CLIENT                       disconnects a client and deletes its session
+              user add NAME                     adds an MQTT user, and prints its generated password
               ban KIND VALUE TIME [REASON]      bans a clientid, username or ipaddr for 1h, 7d or forever
               unban KIND VALUE                  removes a ban
               log level [LEVEL]                 shows or sets the log level: trace, debug, info, warn, error, off

@@ -109,7 +109,7 @@ record ShellRequest(String command, String options) implements ToolRequest {
         return !help.isEmpty();
     }
 
-    private static String literal(String word) {
+    static String literal(String word) {
         return word.isEmpty() || word.equals("null")
                 ? "'" + word + "'"
                 : word.replaceAll("[\\p{Punct}\\s&&[^_./-]]", "\\\\$0");

@@ -40,8 +40,17 @@ public final class AllNodes {
      */
     static final String NEW_KEYS = "keys-since-c0602b3b";
 
+    /** Adds a user outside a Raft cluster. The arguments are the hash and the name. */
+    static final String ADD_USER = "add-user";
+
+    /** Waits for the version of the cluster configuration that adds a user. */
+    static final String AWAIT_USER = "await-user";
+
     private static final String SUBJECT = "rmqtt-shell";
     private static final long PATIENCE_SECONDS = 5;
+
+    /** A change may include the start of a plug-in. */
+    private static final long CHANGE_TIMEOUT_SECONDS = 30;
 
     private final BrokerRuntime runtime;
     private final PluginRegistry plugins;
@@ -51,6 +60,9 @@ public final class AllNodes {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile Alarms alarms;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile NodeUsers users;
 
     /** For the broker of this node. */
     @Activate
@@ -85,14 +97,27 @@ public final class AllNodes {
     /** The rows of this node, then those of the others. */
     TextTable ask(CommandSession session, String what, String with) {
         TextTable all = here(what, with);
+        if (all.hasHeads() && !Boolean.TRUE.equals(session.get(LOCAL))) {
+            all.add(askPeers(what, with, PATIENCE_SECONDS));
+        }
+        return all;
+    }
+
+    /** Has each other node make a change, and returns the failures. */
+    List<String> tellPeers(String what, String with) {
+        return askPeers(what, with, CHANGE_TIMEOUT_SECONDS).troubles();
+    }
+
+    private TextTable askPeers(String what, String with, long timeoutSeconds) {
+        TextTable all = new TextTable();
         PeerNetwork peers = network.get();
-        if (peers != null && all.hasHeads() && !Boolean.TRUE.equals(session.get(LOCAL))) {
+        if (peers != null) {
             List<CompletableFuture<TextTable>> answers = peers.peers().stream()
                     .filter(node -> node != runtime.nodeId())
                     .sorted()
                     .map(node -> peers.ask(node, SUBJECT, (what + " " + with).getBytes(StandardCharsets.UTF_8))
                             .toCompletableFuture()
-                            .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                            .orTimeout(timeoutSeconds, TimeUnit.SECONDS)
                             .handle((answer, failure) -> failure == null
                                     ? TextTable.GSON.fromJson(
                                             new String(answer, StandardCharsets.UTF_8), TextTable.class)
@@ -120,6 +145,7 @@ public final class AllNodes {
                 // the previous release sends the last two
                 case NEW_KEYS, "new-keys", "keys-since-3fb64fec" -> newKeys();
                 case "level" -> level(with);
+                case ADD_USER, AWAIT_USER -> changeUsers(what, with);
                 default -> failed("node " + runtime.nodeId() + " does not support the command " + what);
             };
         } catch (IOException | TimeoutException e) {
@@ -127,6 +153,24 @@ public final class AllNodes {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return failed("node " + runtime.nodeId() + " is shutting down");
+        }
+    }
+
+    private TextTable changeUsers(String what, String with) throws IOException, InterruptedException, TimeoutException {
+        NodeUsers local = users;
+        if (local == null) {
+            return failed("node " + runtime.nodeId() + " is not ready");
+        }
+        try {
+            if (what.equals(AWAIT_USER)) {
+                local.awaitVersion(Long.parseLong(with));
+            } else {
+                String[] words = with.split(" ", 2);
+                local.add(words[1], words[0]);
+            }
+            return new TextTable();
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            return failed("node " + runtime.nodeId() + ": " + e.getMessage());
         }
     }
 

@@ -24,7 +24,7 @@ import org.rmqtt.api.time.BrokerTime;
         service = ConfigCommands.class,
         property = {"osgi.command.scope=rmqtt", "osgi.command.function=config"})
 public final class ConfigCommands {
-    private static final String AUTHOR = "(shell)";
+    static final String AUTHOR = "(shell)";
 
     private final ClusterConfig config;
     private final NodeConfig node;

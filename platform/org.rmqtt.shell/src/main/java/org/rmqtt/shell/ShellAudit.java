@@ -18,7 +18,7 @@ final class ShellAudit {
 
     /** Commands whose arguments are neither secrets nor payloads. */
     private static final Pattern PLAIN = Pattern.compile(
-            "(?:plugins|config (?:start|stop|unset|rollback)|kick|giveup|trace|ban|unban|log|start|stop|uninstall) [^;|(){}<>`&]*");
+            "(?:plugins|config (?:start|stop|unset|rollback)|user add|kick|giveup|trace|ban|unban|log|start|stop|uninstall) [^;|(){}<>`&]*");
 
     /** The verb and the name of {@code rmqttd link}. The words after them may have a secret. */
     private static final Pattern LINK = Pattern.compile("linksetup '(\\w+)' '([\\w.-]{1,100})'(?: '[\\w-]++')*+");

@@ -116,8 +116,8 @@ final class NodeFiles {
         return """
                 # Changes apply while the broker runs. docs/reference/configuration-reference.md lists all keys.
                 node.id = %s
-                # rmqtt-auth-file checks passwords against the file passwd. Add users with: rmqttd passwd FILE USER
-                # For a device, add --generate: its login then needs no slow hash.
+                # rmqtt-auth-file checks passwords against the file passwd. Add a device with: rmqttd user add NAME
+                # To choose a password, or while the broker is stopped: rmqttd passwd FILE USER
                 plugins.default_startups = ["rmqtt-auth-file", "rmqtt-web-hook"%s]
                 # A client's queue drops its oldest messages at this size, so that a forgotten session cannot fill the disk.
                 mqtt.max_mqueue_bytes = "256MB"
