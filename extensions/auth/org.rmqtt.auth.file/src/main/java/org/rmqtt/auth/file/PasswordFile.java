@@ -14,14 +14,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.OwnerFile;
 import org.rmqtt.api.config.WholeFile;
-import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.support.hash.HashKind;
+import org.rmqtt.support.hash.UserNames;
 import org.rmqtt.support.toml.FileText;
 
 /** A file of {@code name:hash} lines. An edit leaves comments, other lines, encoding and line ends as they are. Calls block. */
 record PasswordFile(Path path) {
-
-    private static final int MAX_NAME_CHARS = 1024;
 
     /** What a line says of a user; the kind is null if no password is right. */
     record User(String hash, HashKind kind) {}
@@ -78,15 +76,7 @@ record PasswordFile(Path path) {
 
     /** Refuses a name or a hash that a file cannot have; the hash may be null. */
     static void check(String name, String hash) {
-        if (name.isEmpty()
-                || name.length() > MAX_NAME_CHARS
-                || !name.equals(name.strip())
-                || name.startsWith("#")
-                || name.contains(":")
-                || Topics.hasControl(name)) {
-            throw new IllegalArgumentException("a user name must have 1 to " + MAX_NAME_CHARS
-                    + " characters, no colon, no control character, no leading # and no leading or trailing space");
-        }
+        UserNames.check(name);
         if (hash != null) {
             HashKind.of(hash);
         }
