@@ -1,7 +1,8 @@
 # Three nodes behind HAProxy. Build the image (see Dockerfile), then:
 #   printf 'CLUSTER_SECRET=%s\nAPI_TOKEN=%s\n' "$(openssl rand -hex 24)" "$(openssl rand -hex 24)" > .env
 #   docker compose up -d
-# To add a node, add a service and a volume. Anyone may publish and subscribe, so the ports are published on loopback only.
+#   docker compose exec node1 rmqttd user add pump-1     # when the cluster is up: prints the password of the first device
+# The dashboard is published on loopback only; sign in with API_TOKEN. To add a node, add a service and a volume.
 # If you set http.cert and http.key on the nodes, add NODES_USE_HTTPS=true to .env.
 name: rmqtt
 
@@ -25,6 +26,9 @@ x-node: &node
     RMQTT_PLUGIN_RMQTT_HTTP_API_HTTP_BEARER_TOKEN: ${API_TOKEN:?see the top of compose.yaml}
     RMQTT_HTTP_LADDR: 0.0.0.0:6060
     RMQTT_LISTENER_TCP_EXTERNAL_PROXY_PROTOCOL: "true"
+    # Behind HAProxy, no client is local.
+    RMQTT_LISTENER_TCP_EXTERNAL_ALLOW_ANONYMOUS: "false"
+    RMQTT_LISTENER_WS_EXTERNAL_ALLOW_ANONYMOUS: "false"
 
 services:
   node1: {<<: *node, hostname: node1, volumes: ["node1:/var/lib/rmqtt"]}
@@ -36,7 +40,7 @@ services:
     environment:
       NODES_USE_HTTPS: ${NODES_USE_HTTPS:-false}
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
-    ports: ["127.0.0.1:1883:1883", "127.0.0.1:6060:6060"]
+    ports: ["1883:1883", "127.0.0.1:6060:6060"]
 
 volumes:
   node1:

@@ -1,17 +1,10 @@
-# A three-node cluster without Helm. Build the image (run/Dockerfile), set its name and the secrets below, then:
+# A three-node cluster without Helm. Build the image (run/Dockerfile) and set its name below. Then create the Secret once, and apply:
+#   kubectl create secret generic rmqtt --from-literal=node-secret="$(openssl rand -hex 24)" --from-literal=api-token="$(openssl rand -hex 24)"
 #   kubectl apply -f run/kubernetes.yaml
+#   kubectl exec rmqtt-0 -- rmqttd user add pump-1     # when the pods are ready: prints the password of the first device
+# The nodes derive mutual TLS from node-secret. api-token signs in to the dashboard and the HTTP API.
 # A node ID is the pod ordinal plus one. To scale out, add addresses to the ConfigMap, apply it, and increase replicas.
 # Update only while all pods are ready; kubernetes-rollout-policy.yaml enforces that.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: rmqtt
-type: Opaque
-stringData:
-  # At least 16 characters. The nodes derive mutual TLS from it.
-  node-secret: change-me-node-secret
-  api-token: change-me-api-token
----
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -20,7 +13,8 @@ data:
   rmqtt.toml: |
     mqtt.store_full.session_expiry_interval = "2h"
     listener.tcp.external.addr = "0.0.0.0:1883"
-    listener.tcp.external.allow_anonymous = true
+    # Not "local": a sidecar proxy connects from loopback.
+    listener.tcp.external.allow_anonymous = false
     listener.tcp.external.max_inflight = 64
     listener.tcp.external.max_mqueue_len = 100_000
     listener.tcp.external.message_expiry_interval = "0"

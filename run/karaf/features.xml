@@ -26,7 +26,7 @@
     </config>
     <config name="org.rmqtt.transport.listener-tcp.local">
       addr = 127.0.0.1:1883
-      allow_anonymous = true
+      allow_anonymous = local
       max_inflight = 64
       max_mqueue_len = 100000
       session_expiry_interval = 14d
@@ -122,7 +122,7 @@
   <feature name="rmqtt-http-api" version="@version@" hidden="true" description="The HTTP API and the dashboard, without a server">
     <feature version="@version@">rmqtt-libraries</feature>
     <config name="org.rmqtt.http.api">
-      # Without http_bearer_token or an account, the API accepts only local requests.
+      # Requests need a credential, such as the token in the file admin-token of the data directory.
       http_request_log = false
     </config>
     <bundle>org.rmqtt.alarms</bundle>

@@ -9,7 +9,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# A Secret with the keys cluster-secret (at least 16 characters) and api-token. If empty, the chart generates one, and never changes
+# A Secret with the keys cluster-secret and api-token, each of at least 16 characters. If empty, the chart generates one, and never changes
 # it. Set it if you deploy through helm template or Argo CD, which would generate new values each time.
 existingSecret: ""
 
@@ -24,7 +24,7 @@ cluster:
   # Leaves a pod unscheduled rather than spreading the pods unevenly over the zones. Every Kubernetes node then needs a zone label.
   requireZones: false
 
-# Whether clients may connect without a user name. Otherwise, add users in the dashboard.
+# Whether clients may connect without a user name. Otherwise, add users with rmqttd user add, or in the dashboard.
 allowAnonymous: false
 
 tls:
@@ -32,7 +32,7 @@ tls:
   secretName: ""
   # Serves the dashboard, the API and the probes over HTTPS, with the same certificate.
   https: false
-  # Requires client certificates that the Secret's ca.crt has issued.
+  # Requires client certificates that the Secret's ca.crt has issued, and closes the plain ports 1883 and 8080.
   requireClientCertificate: false
 
 # Further lines for rmqtt.toml. To override a key that the chart sets, use env.

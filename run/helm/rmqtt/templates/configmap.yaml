@@ -8,6 +8,10 @@
 {{- $_ := set $plugins "rmqtt-http-api" (print `message_expiry_interval = "0"` "\n" $api) }}
 {{- end }}
 {{- $listeners := dict "tcp" 1883 "ws" 8080 }}
+{{- if .Values.tls.requireClientCertificate }}
+{{- if not .Values.tls.secretName }}{{ fail "tls.requireClientCertificate requires tls.secretName" }}{{ end }}
+{{- $listeners = dict }}
+{{- end }}
 {{- if .Values.tls.secretName }}
 {{- $_ := set $listeners "tls" 8883 }}
 {{- end }}

@@ -24,8 +24,10 @@ spec:
   type: {{ .Values.service.type }}
   selector: {{- include "rmqtt.selector" . | nindent 4 }}
   ports:
+    {{- if not .Values.tls.requireClientCertificate }}
     - {name: mqtt, port: 1883}
     - {name: ws, port: 8080}
+    {{- end }}
     {{- if .Values.tls.secretName }}
     - {name: mqtts, port: 8883}
     {{- end }}

@@ -108,7 +108,9 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
+            {{- if not .Values.tls.requireClientCertificate }}
             - {name: mqtt, containerPort: 1883}
+            {{- end }}
             - {name: http, containerPort: 6060}
           # A rolling update continues only when every session has all its replicas again.
           startupProbe:

@@ -78,8 +78,8 @@ public final class Rmqtt implements AutoCloseable {
         }
 
         /**
-         * Adds a listener, or sets keys of one. Unless they say otherwise it has a free port of loopback, lets anybody in whom no
-         * authenticator refuses, and lets messages wait for ever. With an {@code rmqtt-auth-*} {@linkplain #plugin plug-in},
+         * Adds a listener, or sets keys of one. Unless they say otherwise it has a free port of loopback, admits anonymous
+         * clients only from this machine, and lets messages wait for ever. With an {@code rmqtt-auth-*} {@linkplain #plugin plug-in},
          * {@code allow_anonymous} defaults to false.
          *
          * @param kind {@code tcp}, {@code tls}, {@code ws} or {@code wss}
@@ -176,7 +176,7 @@ public final class Rmqtt implements AutoCloseable {
             ConnectionGate gate = broker.begin();
             wanted.listeners.forEach((kind, given) -> {
                 Map<String, Object> keys = new HashMap<>(given);
-                keys.putIfAbsent("allow_anonymous", !authenticates);
+                keys.putIfAbsent("allow_anonymous", authenticates ? "false" : "local");
                 listeners.put(kind, new PlainListener(kind, keys, broker.loops(), gate));
                 addresses.put(kind, listeners.get(kind).address());
             });
