@@ -54,7 +54,9 @@ class ShellQueryFormatTest {
                 "new-keys ",
                 "keys-since-3fb64fec ",
                 "keys-since-c0602b3b ",
-                "level debug")) {
+                "level debug",
+                "add-user $6$salt$hash pump 1",
+                "await-user 8")) {
             network.receive("rmqtt-shell", new PeerNetwork.Question(2, request.getBytes(UTF_8)));
         }
     }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -93,6 +94,19 @@ class EmbeddedIT {
             paho.retain("m");
         }
         assertThat(broker.runtime().retained("#", 0, 1)).hasSize(1);
+    }
+
+    @Test
+    void aPageOfAnotherSiteIsNoLocalClient() throws Exception {
+        try (Rmqtt broker = Rmqtt.builder().listener("ws", Map.of()).start()) {
+            String uri = "ws://127.0.0.1:" + broker.port("ws");
+            Properties headers = new Properties();
+            headers.setProperty("Origin", "https://other.example");
+
+            new Paho(uri, "local", options -> {}).close();
+            assertThatThrownBy(() -> new Paho(uri, "page", options -> options.setCustomWebSocketHeaders(headers)))
+                    .isInstanceOf(MqttException.class);
+        }
     }
 
     @Test

@@ -89,6 +89,7 @@ class CommandCoverageIT {
         run("cluster", NODE + " status", 2, "options must follow the subcommand");
         run("link", "", 2, "requires a subcommand");
         run("store", "", 2, "requires a subcommand");
+        run("user", "", 2, "requires a subcommand");
         run("check", "--reference rmqtt-acl" + NODE, 0, "rules");
         run("new-plugin", "project --name limit --package org.example", 0, "Created the plug-in limit");
         run(
@@ -153,6 +154,7 @@ class CommandCoverageIT {
                 0,
                 "of the cluster configuration");
         run("link remove", "plant" + NODE, 0, "Removed the link plant");
+        run("user add", "pump" + NODE, 0, " -u pump -P ");
         run("cluster zones", NODE, 1, "zone");
         run("cluster backup", "state" + NODE, 0, "state");
         run("store backup", "backup" + NODE, 0, "backup");

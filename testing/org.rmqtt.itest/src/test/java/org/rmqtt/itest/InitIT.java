@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.deploy.AccessProbe;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Tools;
@@ -40,12 +41,14 @@ class InitIT {
         assertThat(rmqttd("check", "--production", "-f", config.toString())).contains("warnings: 0", "open: 0");
 
         int port = BrokerProcess.freePort();
+        int httpPort = BrokerProcess.freePort();
         String publish =
                 printed.substring(printed.indexOf("mosquitto_pub")).strip().replace("-p 8883", "-d -p " + port);
         try (BrokerProcess broker = BrokerProcess.in(directory)
                 .arguments("-f", config.toString())
                 .environment("RMQTT_LISTENER_TLS_EXTERNAL_ADDR", "127.0.0.1:" + port)
-                .environment("RMQTT_HTTP_LADDR", "127.0.0.1:" + BrokerProcess.freePort())
+                .environment("RMQTT_HTTP_LADDR", "127.0.0.1:" + httpPort)
+                .environment("RMQTT_PLUGINS_DISABLED_DEFAULT_STARTUPS", "")
                 .start()) {
             assertThat(Tools.run(directory, "sh", "-c", publish)).contains("received PUBACK");
             assertThat(Tools.run(directory, "sh", "-c", publish.replace("-P ", "-P x") + " || true"))
@@ -53,6 +56,8 @@ class InitIT {
             choosesTheCertificateByTheClientsOffer(port);
             retainsTheDeviceListOfALargeZigbeeNetwork(publish);
             assertThat(broker.output()).doesNotContain("WARN", "ERROR");
+            assertThat(attempt(publish.replaceFirst("-u admin -P \\S+", ""))).contains("Connection Refused");
+            AccessProbe.onLoopback(directory).assertOnlyTheOwnerAdministers(httpPort, directory.resolve("data"));
             admitsDevicesBesidePasswordUsersUntilTheyAreRevoked(broker, publish);
         }
     }

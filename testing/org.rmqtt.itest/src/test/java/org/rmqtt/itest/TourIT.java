@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.deploy.AccessProbe;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Terminal;
 import org.rmqtt.itest.fixture.Terminal.Step;
@@ -52,8 +54,18 @@ class TourIT {
                     terminal.check(step);
                 }
             }
+            assertThatTheClusterKeepsOtherUsersOut();
             terminal.stopServer();
         }
+    }
+
+    private void assertThatTheClusterKeepsOtherUsersOut() throws Exception {
+        Path node = home.resolve("data/cluster/node1");
+        AccessProbe.onLoopback(home)
+                .assertOnlyTheOwnerAdministers(Integer.parseInt(ports.get("6060")), node.resolve("data"));
+        Path raft = node.resolve("config/plugins/rmqtt-cluster-raft.toml");
+        assertThat(raft).content().containsPattern("secret = \"\\p{XDigit}{48}\"");
+        assertThat(Files.getPosixFilePermissions(raft)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     private List<Step> steps(String page) throws IOException {

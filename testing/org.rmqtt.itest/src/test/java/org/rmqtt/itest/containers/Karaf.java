@@ -180,11 +180,20 @@ final class Karaf implements AutoCloseable {
 
     /** Waits for a successful response of the HTTP API. Jetty restarts when Karaf reads its new configuration file. */
     JsonElement get(String path) {
-        Api api = new Api("http://127.0.0.1:" + httpPort);
         return await("GET " + path)
                 .ignoreExceptionsInstanceOf(IOException.class)
-                .until(() -> api.get(path), answer -> answer.status() == 200)
+                .until(() -> api().get(path), answer -> answer.status() == 200)
                 .json();
+    }
+
+    private Api api() throws IOException {
+        String token = Files.readString(data().resolve("admin-token")).strip();
+        return new Api("http://127.0.0.1:" + httpPort, "Authorization", "Bearer " + token);
+    }
+
+    /** The broker's data directory. */
+    Path data() {
+        return home.resolve("rmqtt-data");
     }
 
     /** The process id of the JVM. */

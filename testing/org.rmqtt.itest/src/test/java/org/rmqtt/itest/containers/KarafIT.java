@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.deploy.AccessProbe;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Terminal;
@@ -59,6 +60,7 @@ class KarafIT {
                 assertServed(connected);
                 karaf.provision(GROUPS);
                 karaf.get("/plugins/1");
+                AccessProbe.onLoopback(directory).assertOnlyTheOwnerAdministers(karaf.httpPort(), karaf.data());
                 assertServed(connected);
                 aListenerNamedTlsUsesTls();
                 deployEcho();

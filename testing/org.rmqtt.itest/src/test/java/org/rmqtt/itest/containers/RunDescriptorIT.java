@@ -106,7 +106,7 @@ class RunDescriptorIT {
                 assertThat(client.subscribe("news", 1)).isEqualTo(1);
                 assertThat(client.publish("news", "today", 1).next()).isEqualTo("news=today");
             }
-            assertOnlyListedPluginsRun();
+            assertOnlyListedPluginsRun(directory.resolve("rmqtt/osgi"));
         }
     }
 
@@ -133,7 +133,7 @@ class RunDescriptorIT {
         try (ContainerProcess server = launch(app, "java -jar app.jar")) {
             awaitStart(server);
             ContainerGuide.awaitEcho(PORT);
-            assertOnlyListedPluginsRun();
+            assertOnlyListedPluginsRun(app);
         }
     }
 
@@ -147,8 +147,9 @@ class RunDescriptorIT {
                 output -> output.contains("Banner RMQTT") && output.contains("HTTP API listening"));
     }
 
-    private static void assertOnlyListedPluginsRun() throws Exception {
-        Api api = new Api("http://127.0.0.1:" + HTTP_PORT);
+    private static void assertOnlyListedPluginsRun(Path installation) throws Exception {
+        String token = Files.readString(installation.resolve("data/1/admin-token")).strip();
+        Api api = new Api("http://127.0.0.1:" + HTTP_PORT, "Authorization", "Bearer " + token);
         api.await("/plugins/1", answer -> answer.status() == 200);
         List<String> running = api.get("/plugins/1").json().getAsJsonArray().asList().stream()
                 .map(JsonElement::getAsJsonObject)

@@ -1,5 +1,6 @@
 package org.rmqtt.itest.deploy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
@@ -30,10 +31,12 @@ import org.rmqtt.test.support.load.HeavyLoad;
 @Tag("soak")
 @HeavyLoad
 class ComposeIT {
-    private static final String SECRET = "the-secret-of-this-test";
+    private static final String SECRET = "5f0c9a7e41d2b8366e9d";
     private static final String READY = "/api/v1/health/replicated";
     private static final int PROXY = 100;
+    private static final int STRANGER = 250;
     private static final int CLIENTS = 12;
+    private static final String USER = "pump";
 
     private final Map<Integer, Process> nodes = new HashMap<>();
     private final Map<String, Mqtt5BlockingClient> clients = new HashMap<>();
@@ -43,6 +46,9 @@ class ComposeIT {
     Path directory;
 
     private Containers containers;
+
+    /** The options of Mosquitto's clients, which end with the password. */
+    private String login;
 
     @BeforeEach
     void open() throws Exception {
@@ -86,11 +92,17 @@ class ComposeIT {
                         BrokerProcess.root().resolve("run/haproxy.cfg").toString()));
         containers.awaitProbe(PROXY, READY);
         containers.awaitLog("haproxy", "mqtt/node. .* is UP");
+        AccessProbe stranger = containers.probe(STRANGER, PROXY);
+        stranger.assertAnonymousClientsAreRefused();
+        stranger.assertHttpGivesNothing();
+        containers.localProbe(PROXY).assertAnonymousClientsAreRefused();
+        assertThat(containers.probe(STRANGER, 1).connectOverWebSocket("")).isEqualTo("refused");
+        login = containers.addUser(1, "node1", USER);
         for (int i = 0; i < CLIENTS; i++) {
             connect("client" + i);
         }
-        containers.mosquitto(PROXY, "sub -c -i offline -q 1 -t t -E");
-        containers.mosquitto(PROXY, "pub -q 1 -t t -m queued");
+        containers.mosquitto(PROXY, "sub " + login + " -c -i offline -q 1 -t t -E");
+        containers.mosquitto(PROXY, "pub " + login + " -q 1 -t t -m queued");
 
         start(4);
         awaitCluster(1, 2, 3, 4);
@@ -109,7 +121,7 @@ class ComposeIT {
                 .isEqualTo(200);
         until("the drained node has exited", () -> !nodes.get(1).isAlive());
         awaitCluster(2, 3, 4);
-        assertThat(containers.mosquitto(PROXY, "sub -c -i offline -q 1 -t t -C 1"))
+        assertThat(containers.mosquitto(PROXY, "sub " + login + " -c -i offline -q 1 -t t -C 1"))
                 .isEqualTo("queued\n");
         assertThat(containers
                         .api(2, SECRET)
@@ -160,6 +172,10 @@ class ComposeIT {
                         .buildBlocking());
         return clients.get(id)
                 .connectWith()
+                .simpleAuth()
+                .username(USER)
+                .password(login.replaceFirst(".* ", "").getBytes(UTF_8))
+                .applySimpleAuth()
                 .cleanStart(false)
                 .sessionExpiryInterval(3600)
                 .send()

@@ -72,9 +72,16 @@ public final class Containers implements AutoCloseable {
 
     /** From now on, a name resolves to exactly these hosts. */
     public void resolve(String name, int... hosts) throws Exception {
-        Files.write(
-                directory.resolve("hosts"),
-                IntStream.of(hosts).mapToObj(host -> address(host) + " " + name).toList());
+        writeHosts(IntStream.of(hosts).mapToObj(host -> address(host) + " " + name).toList());
+    }
+
+    /** From now on, exactly these names resolve, each to its host. */
+    void resolve(Map<String, Integer> hosts) throws Exception {
+        writeHosts(hosts.entrySet().stream().map(host -> address(host.getValue()) + " " + host.getKey()).toList());
+    }
+
+    private void writeHosts(List<String> lines) throws Exception {
+        Files.write(directory.resolve("hosts"), lines);
         Tools.run(directory, "kill", "-HUP", Long.toString(dns.pid()));
     }
 
@@ -125,21 +132,49 @@ public final class Containers implements AutoCloseable {
         return Tools.run(directory, ("tc -n " + hub + "-" + host + " " + command).split(" "));
     }
 
-    public Process run(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
+    /** The command prefix that runs a program on a host, which is created on first use. */
+    private List<String> enter(int host) throws Exception {
         String namespace = hub + "-" + host;
         if (namespaces.add(namespace)) {
             ip("netns add " + namespace, "-n " + namespace + " link set lo up");
             plug("-n " + namespace + " ", "eth0", host);
         }
-        List<String> line = new ArrayList<>(List.of(
-                "ip",
-                "netns",
-                "exec",
-                namespace,
-                "sh",
-                "-ec",
-                "mount --bind resolv.conf /etc/resolv.conf; exec \"$@\"",
-                "sh"));
+        return List.of("ip", "netns", "exec", namespace);
+    }
+
+    /** The clients on one host, which connect to a broker on another. */
+    AccessProbe probe(int from, int to) throws Exception {
+        return new AccessProbe(directory, enter(from), address(to));
+    }
+
+    /** The clients on a broker's own host. */
+    AccessProbe localProbe(int host) throws Exception {
+        return new AccessProbe(directory, enter(host), "127.0.0.1");
+    }
+
+    /** Runs a shell command as {@code docker exec} does, and returns its output followed by {@code exit code N}. */
+    String exec(int host, String name, String command) throws Exception {
+        Path output = directory.resolve("exec.log");
+        String script = "exec > \"$0\" 2>&1; cd /var/lib/rmqtt; PATH=/opt/rmqtt/bin:$PATH; " + command;
+        Process shell = runImage(host, name, Map.of(), List.of("sh", "-ec", script, output.toString()));
+        until(command + " exits", () -> !shell.isAlive());
+        return Files.readString(output) + "exit code " + shell.exitValue();
+    }
+
+    /** Runs {@code rmqttd user add} with a word of the shell, and returns the options {@code -u} and {@code -P} that it prints. */
+    String addUser(int host, String name, String user) throws Exception {
+        String printed = exec(host, name, "rmqttd user add " + user);
+        Matcher example = Pattern.compile("mosquitto_pub -h localhost -p 1883 (-u .* -P \\w+) .*\nexit code 0")
+                .matcher(printed);
+        if (!example.find()) {
+            throw new AssertionError("rmqttd user add printed:\n" + printed);
+        }
+        return example.group(1);
+    }
+
+    public Process run(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
+        List<String> line = new ArrayList<>(enter(host));
+        line.addAll(List.of("sh", "-ec", "mount --bind resolv.conf /etc/resolv.conf; exec \"$@\"", "sh"));
         line.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(line)
                 .directory(directory.toFile())

@@ -34,6 +34,7 @@ class HelmIT {
     private static final Path CHART = BrokerProcess.root().resolve("run/helm/rmqtt");
     private static final String SERVICE = "rmqtt-nodes.default.svc.cluster.local";
     private static final int CONTROL_PLANE = 200;
+    private static final int STRANGER = 250;
     private static final String ANTI_AFFINITY =
             "{\"podAntiAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":"
                     + "[{\"topologyKey\":\"rack\",\"labelSelector\":{}}]}}";
@@ -151,8 +152,12 @@ class HelmIT {
             List<Process> pods =
                     List.of(startPod(containers, 1, 1), startPod(containers, 2, 2), startPod(containers, 3, 3));
             IntStream.of(hosts).forEach(host -> containers.awaitProbe(host, probe));
-            assertThatThrownBy(() -> containers.mosquitto(1, "pub -t t -m anonymous"))
-                    .hasMessageContaining("Connection Refused");
+            AccessProbe stranger = containers.probe(STRANGER, 2);
+            stranger.assertAnonymousClientsAreRefused();
+            stranger.assertHttpGivesNothing();
+            assertThat(stranger.connectOverWebSocket("")).isEqualTo("refused");
+            containers.localProbe(1).assertAnonymousClientsAreRefused();
+            assertThat(stranger.publish(containers.addUser(1, "rmqtt-1", "valve"))).contains("received PUBACK");
             assertThat(containers
                             .api(1, token)
                             .call("PUT", "/users", "{\"username\":\"pump\",\"password\":\"secret\"}")

@@ -29,7 +29,8 @@ final class Production {
             "listener.tls.external.key", "'/etc/rmqtt-tls/tls.key'",
             "listener.tcp.external.allow_anonymous", "false",
             "listener.tls.external.allow_anonymous", "false",
-            "listener.ws.external.allow_anonymous", "false");
+            "listener.ws.external.allow_anonymous", "false",
+            "listener.wss.external.allow_anonymous", "false");
 
     /** The fleet's consumers read the first queue. Each other one gets messages from only one step. */
     static final List<Map<String, Object>> QUEUES = List.of(
