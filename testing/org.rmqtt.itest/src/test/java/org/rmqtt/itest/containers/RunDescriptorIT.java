@@ -148,7 +148,8 @@ class RunDescriptorIT {
     }
 
     private static void assertOnlyListedPluginsRun(Path installation) throws Exception {
-        String token = Files.readString(installation.resolve("data/1/admin-token")).strip();
+        String token =
+                Files.readString(installation.resolve("data/1/admin-token")).strip();
         Api api = new Api("http://127.0.0.1:" + HTTP_PORT, "Authorization", "Bearer " + token);
         api.await("/plugins/1", answer -> answer.status() == 200);
         List<String> running = api.get("/plugins/1").json().getAsJsonArray().asList().stream()

@@ -72,12 +72,15 @@ public final class Containers implements AutoCloseable {
 
     /** From now on, a name resolves to exactly these hosts. */
     public void resolve(String name, int... hosts) throws Exception {
-        writeHosts(IntStream.of(hosts).mapToObj(host -> address(host) + " " + name).toList());
+        writeHosts(
+                IntStream.of(hosts).mapToObj(host -> address(host) + " " + name).toList());
     }
 
     /** From now on, exactly these names resolve, each to its host. */
     void resolve(Map<String, Integer> hosts) throws Exception {
-        writeHosts(hosts.entrySet().stream().map(host -> address(host.getValue()) + " " + host.getKey()).toList());
+        writeHosts(hosts.entrySet().stream()
+                .map(host -> address(host.getValue()) + " " + host.getKey())
+                .toList());
     }
 
     private void writeHosts(List<String> lines) throws Exception {

@@ -157,7 +157,8 @@ class HelmIT {
             stranger.assertHttpGivesNothing();
             assertThat(stranger.connectOverWebSocket("")).isEqualTo("refused");
             containers.localProbe(1).assertAnonymousClientsAreRefused();
-            assertThat(stranger.publish(containers.addUser(1, "rmqtt-1", "valve"))).contains("received PUBACK");
+            assertThat(stranger.publish(containers.addUser(1, "rmqtt-1", "valve")))
+                    .contains("received PUBACK");
             assertThat(containers
                             .api(1, token)
                             .call("PUT", "/users", "{\"username\":\"pump\",\"password\":\"secret\"}")
