@@ -19,7 +19,7 @@ final class PublishExample {
                 .min(Comparator.comparing((Endpoint endpoint) ->
                                 endpoint.address().getAddress().isLoopbackAddress())
                         .thenComparing(Endpoint::kind)
-                        .thenComparing(endpoint -> endpoint.address().getPort()))
+                        .thenComparingInt(endpoint -> endpoint.address().getPort()))
                 .map(endpoint -> lines(endpoint.kind().equals("tls"), endpoint.address(), name, password))
                 .orElse("");
     }
