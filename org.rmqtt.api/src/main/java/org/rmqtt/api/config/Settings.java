@@ -28,7 +28,9 @@ public record Settings(String pid) {
         for (Method method : type.getDeclaredMethods()) {
             if (method.getDefaultValue() != null) {
                 DeclaredKey key = DeclaredKey.of(method);
-                values.put(method.getName(), value(key, properties.get(key.name())));
+                Object value = value(key, properties.get(key.name()));
+                // the words true and false are converted to a Boolean
+                values.put(method.getName(), method.getReturnType() == String.class ? value.toString() : value);
             }
         }
         return type.cast(Proxy.newProxyInstance(

@@ -52,10 +52,14 @@ public sealed interface ValueType {
     record Flag() implements ValueType {
         @Override
         public Object convert(Object value) {
+            return parse(value).orElseThrow(() -> refused(this, null));
+        }
+
+        private static Optional<Boolean> parse(Object value) {
             return switch (value.toString().strip().toLowerCase(Locale.ROOT)) {
-                case "true", "yes", "on", "1" -> Boolean.TRUE;
-                case "false", "no", "off", "0" -> Boolean.FALSE;
-                default -> throw refused(this, null);
+                case "true", "yes", "on", "1" -> Optional.of(true);
+                case "false", "no", "off", "0" -> Optional.of(false);
+                default -> Optional.empty();
             };
         }
 
@@ -306,7 +310,10 @@ public sealed interface ValueType {
         }
     }
 
-    /** One of some words, whatever the case of its letters, with underscores, hyphens or nothing between its parts. */
+    /**
+     * One of some words, whatever the case of its letters, with underscores, hyphens or nothing between its parts. Words that include
+     * {@code true} and {@code false} extend a {@link Flag}: these two have its spellings, and become a {@link Boolean}.
+     */
     record OneOf(List<String> words) implements ValueType {
         /** The words as they are written in documents. */
         public OneOf(String... words) {
@@ -316,7 +323,8 @@ public sealed interface ValueType {
         @Override
         public Object convert(Object value) {
             String wanted = plain(value.toString());
-            return words.stream()
+            Optional<Boolean> flag = words.contains("true") && words.contains("false") ? Flag.parse(value) : Optional.empty();
+            return flag.isPresent() ? flag.get() : words.stream()
                     .filter(word -> plain(word).equals(wanted))
                     .findFirst()
                     .orElseThrow(() -> refused(this, null));

@@ -11,11 +11,18 @@ import java.util.Map;
  *     cert_subject_dn_as_username}. Values are not escaped
  * @param details further facts by name (serial, issuer, validity) if the listener has {@code collect_cert_info}; else
  *     empty
+ * @param spiffeId the SPIFFE ID, such as {@code spiffe://example.org/device/7}; null unless that is the only URI among the subject
+ *     alternative names
  */
-public record ClientCertificate(String commonName, String subjectDn, String subject, Map<String, String> details) {
+public record ClientCertificate(String commonName, String subjectDn, String subject, Map<String, String> details, String spiffeId) {
     /** The details are copied. */
     public ClientCertificate {
         details = Map.copyOf(details);
+    }
+
+    /** Without a SPIFFE ID. */
+    public ClientCertificate(String commonName, String subjectDn, String subject, Map<String, String> details) {
+        this(commonName, subjectDn, subject, details, null);
     }
 
     /** With the same text as {@code subject} and {@code subjectDn}. */

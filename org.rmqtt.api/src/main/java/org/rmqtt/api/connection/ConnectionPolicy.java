@@ -30,7 +30,38 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
         /** The common name; key {@code cert_cn_as_username}. */
         COMMON_NAME,
         /** The whole subject; key {@code cert_subject_dn_as_username}. */
-        SUBJECT_DN
+        SUBJECT_DN,
+        /** The whole SPIFFE ID; key {@code cert_spiffe_as_username}. */
+        SPIFFE_URI,
+        /** The path of the SPIFFE ID, with its leading slash. */
+        SPIFFE_PATH,
+        /** The last segment of that path that is not empty. */
+        SPIFFE_NAME;
+
+        /** This part of a certificate; null if the certificate lacks it. */
+        public String nameIn(ClientCertificate certificate) {
+            String name = switch (this) {
+                case NONE -> null;
+                case COMMON_NAME -> certificate.commonName();
+                case SUBJECT_DN -> certificate.subject();
+                case SPIFFE_URI -> certificate.spiffeId();
+                case SPIFFE_PATH -> lastSegment(spiffePath(certificate)).isEmpty() ? null : spiffePath(certificate);
+                case SPIFFE_NAME -> lastSegment(spiffePath(certificate));
+            };
+            return name == null || name.isEmpty() ? null : name;
+        }
+
+        private static String spiffePath(ClientCertificate certificate) {
+            String id = certificate.spiffeId();
+            int slash = id == null ? -1 : id.indexOf('/', "spiffe://".length());
+            return slash < 0 ? "" : id.substring(slash);
+        }
+
+        private static String lastSegment(String path) {
+            // this drops empty segments at the end
+            String[] segments = path.split("/", 0);
+            return segments.length == 0 ? "" : segments[segments.length - 1];
+        }
     }
 
     /** What a client gets that uses the client id of another identity's session; key {@code session_takeover}. */
@@ -47,7 +78,7 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
      * Who may do what.
      *
      * @param allowAnonymous a client without user name may connect, and so may one whose credentials no authenticator
-     *     knows
+     *     knows. The listener resolves {@code allow_anonymous = "local"} for each connection
      * @param certificateName what of the client certificate becomes the user name
      * @param limitSubscription {@code $limit} and {@code $exclusive} filters are understood
      * @param delayedPublish {@code $delayed} topics are understood

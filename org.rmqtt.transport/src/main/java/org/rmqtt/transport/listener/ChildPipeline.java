@@ -27,6 +27,7 @@ import org.rmqtt.transport.quic.QuicLink;
 import org.rmqtt.transport.tls.CertificateStore;
 import org.rmqtt.transport.tls.ClientCertificates;
 import org.rmqtt.transport.tls.TlsStage;
+import org.rmqtt.transport.websocket.RelayedRequests;
 import org.rmqtt.transport.websocket.WebSocketStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
     private InetSocketAddress remote;
     private InetSocketAddress local;
     private ClientCertificate certificate;
+    private boolean isRelayed;
     private Runnable afterUpgrade = this::open;
 
     /** The names in the CONNECT, until it is accepted. */
@@ -91,6 +93,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
     }
 
     private void onProxyHeader(ProxyHeader header) {
+        isRelayed = true;
         remote = header.remote() == null ? remote : header.remote();
         local = header.local() == null ? local : header.local();
         child.setAddress(remote.getAddress());
@@ -193,6 +196,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
     /** The port stays that of the peer, and tells the connections of one client apart. */
     private boolean identify(HttpHeaders headers) {
         InetAddress peer = remote.getAddress();
+        isRelayed |= settings.proxies().contains(peer) || RelayedRequests.isRelayed(headers);
         Optional<InetAddress> client = settings.proxies().client(peer, headers);
         client.filter(address -> !address.equals(peer)).ifPresent(address -> {
             remote = new InetSocketAddress(address, remote.getPort());
@@ -249,7 +253,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
         if (!settings.coalescesTlsPackets()) {
             TlsRecords.separatePackets(channel);
         }
-        ConnectionInfo info = new ConnectionInfo(settings.name(), remote, local, certificate, settings.policy());
+        ConnectionInfo info = settings.policies().applyTo(new ConnectionInfo(settings.name(), remote, local, certificate, settings.policy(), isRelayed));
         NettyConnection connection = new NettyConnection(
                 info,
                 loop,

@@ -253,6 +253,11 @@ import org.rmqtt.api.config.Takes;
     @Takes
     String client__crl() default "";
 
+    /** RMQTT's name for {@code client_crl}. It is no alias, because a container passes the keys on as they are written. */
+    @AttributeDefinition(name = "crl", description = "RMQTT's name for `client_crl`. Set only one of them.", required = false)
+    @Takes
+    String crl() default "";
+
     /** How often that URL is read. */
     @AttributeDefinition(
             name = "client_crl_refresh",
@@ -307,8 +312,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "cert_cn_as_username",
             description = "Whether the first common name (CN) of the client certificate is used as the user name. Use"
-                    + " it with `cross_certificate`, because a client without a certificate keeps the user name "
-                    + "from its CONNECT.")
+                    + " it with `cross_certificate`, because a client without such a certificate has no user name.")
     @Takes(change = NEW)
     boolean cert__cn__as__username() default false;
 
@@ -320,6 +324,28 @@ import org.rmqtt.api.config.Takes;
                     + "escaped. Takes precedence over `cert_cn_as_username`.")
     @Takes(change = NEW)
     boolean cert__subject__dn__as__username() default false;
+
+    /** The SPIFFE ID of the client's certificate becomes the user name. */
+    @AttributeDefinition(
+            name = "cert_spiffe_as_username",
+            description = "Whether the SPIFFE ID of the client certificate is used as the user name. It must be the "
+                    + "certificate's only URI name. Takes precedence over `cert_subject_dn_as_username` and "
+                    + "`cert_cn_as_username`, which apply to a certificate without one.")
+    @Takes(change = NEW)
+    boolean cert__spiffe__as__username() default false;
+
+    /** Which part of the SPIFFE ID becomes the user name. */
+    @AttributeDefinition(
+            name = "cert_spiffe_username_format",
+            description = "The part of the SPIFFE ID that is the user name: `uri` gives "
+                    + "`spiffe://example.org/device/pump-7`, `path` gives `/device/pump-7`, and `name` gives `pump-7`.",
+            options = {
+                @Option(label = "uri", value = "uri"),
+                @Option(label = "path", value = "path"),
+                @Option(label = "name", value = "name")
+            })
+    @Takes(words = {"uri", "path", "name"}, change = NEW)
+    String cert__spiffe__username__format() default "uri";
 
     /** Whether details of clients' certificates are kept with the connection. */
     @AttributeDefinition(
@@ -440,9 +466,15 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "allow_anonymous",
             description = "Whether clients may connect without a user name, or with credentials that no authenticator"
-                    + " knows. The shipped configuration sets true.")
-    @Takes(change = NEW)
-    boolean allow__anonymous() default false;
+                    + " knows. With `local`, only clients on the broker's machine may, and not through a proxy or from a "
+                    + "web page of another site. The shipped configuration sets `local`.",
+            options = {
+                @Option(label = "false", value = "false"),
+                @Option(label = "local", value = "local"),
+                @Option(label = "true", value = "true")
+            })
+    @Takes(words = {"false", "local", "true"}, change = NEW)
+    String allow__anonymous() default "false";
 
     /** The least Keep Alive in seconds. */
     @AttributeDefinition(

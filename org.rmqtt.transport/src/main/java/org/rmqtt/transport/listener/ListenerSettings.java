@@ -18,7 +18,7 @@ import org.rmqtt.transport.websocket.WebSocketStage;
  * @param coalescesTlsPackets whether a TLS record may hold several packets
  * @param webSocketPaths the HTTP paths of ws and wss
  * @param proxies those whose HTTP headers name the client; none for other kinds than ws and wss
- * @param policy what the listener allows to sessions
+ * @param policies what the listener allows to sessions
  */
 record ListenerSettings(
         String name,
@@ -30,7 +30,12 @@ record ListenerSettings(
         boolean coalescesTlsPackets,
         WebSocketStage.Paths webSocketPaths,
         TrustedProxies proxies,
-        ConnectionPolicy policy) {
+        ConnectionPolicies policies) {
+
+    /** The policy for a remote client without a certificate. */
+    ConnectionPolicy policy() {
+        return policies.remote().getFirst();
+    }
 
     /**
      * The server socket.

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.connection.AddressFamily;
@@ -38,6 +40,8 @@ final class ListenerSettingsParser {
 
     private static final ConfigValues.Rate NO_LIMIT = new ConfigValues.Rate(0, Duration.ofSeconds(1));
 
+    private static final KeySchema KEYS = KeySchema.of(ListenerConfig.class);
+
     private final String pid;
     private final Settings settings;
     private final ListenerConfig config;
@@ -45,7 +49,20 @@ final class ListenerSettingsParser {
     private ListenerSettingsParser(String pid, Map<String, ?> values) {
         this.pid = pid;
         settings = new Settings(pid);
+        requireKnownKeys(pid, values);
         config = settings.as(ListenerConfig.class, withKind(pid, values));
+    }
+
+    /**
+     * In a container or an embedded broker, no loader has checked the keys. The properties that Config Admin and its agents add
+     * have a dot or begin with a colon, and no key of a listener does.
+     */
+    private static void requireKnownKeys(String pid, Map<String, ?> values) {
+        for (String key : values.keySet()) {
+            if (!key.contains(".") && !key.startsWith(":") && KEYS.key(key) == null) {
+                throw new IllegalArgumentException(pid + ": unknown key " + key);
+            }
+        }
     }
 
     /** A listener named {@code tls.external} must not fall back to plain TCP because its configuration has no {@code kind}. */
@@ -91,7 +108,9 @@ final class ListenerSettingsParser {
                 new WebSocketStage.Paths(
                         webSocketPath(), config.ws__health__path().strip()),
                 proxies(kind),
-                new ConnectionPolicy(access(), keepAlive(), delivery(), sessionLimits(), expiry()));
+                new ConnectionPolicies(
+                        policies(!config.allow__anonymous().equals("false")),
+                        policies(config.allow__anonymous().equals("true"))));
     }
 
     private ListenerSettings.Socket socket(ListenerKind kind) {
@@ -181,15 +200,23 @@ final class ListenerSettingsParser {
     }
 
     private RevocationSource revocations() {
-        if (config.client__crl().isBlank()) {
+        String key = config.client__crl().isBlank() ? "crl" : "client_crl";
+        List<String> locations = Stream.of(config.client__crl(), config.crl())
+                .map(String::strip)
+                .filter(location -> !location.isEmpty())
+                .distinct()
+                .toList();
+        if (locations.isEmpty()) {
             return null;
+        }
+        if (locations.size() > 1) {
+            throw new IllegalArgumentException("crl is another name of client_crl, but their values differ: set only one");
         }
         if (!config.cross__certificate()) {
             throw new IllegalArgumentException(
-                    "client_crl requires cross_certificate = true: without it, clients present no certificates");
+                    key + " requires cross_certificate = true: without it, clients present no certificates");
         }
-        return new RevocationSource(
-                config.client__crl().strip(), ConfigValues.parseDuration(config.client__crl__refresh()));
+        return new RevocationSource(locations.getFirst(), ConfigValues.parseDuration(config.client__crl__refresh()));
     }
 
     private Path file(String key, String file) {
@@ -202,16 +229,32 @@ final class ListenerSettingsParser {
         return Path.of(file);
     }
 
-    private ConnectionPolicy.Access access() {
-        CertificateName name = CertificateName.NONE;
-        if (config.cert__cn__as__username()) {
-            name = CertificateName.COMMON_NAME;
+    private List<ConnectionPolicy> policies(boolean allowsAnonymous) {
+        return certificateNames().stream()
+                .map(name -> new ConnectionPolicy(
+                        access(allowsAnonymous, name), keepAlive(), delivery(), sessionLimits(), expiry()))
+                .toList();
+    }
+
+    /** In RMQTT's order of precedence. */
+    private List<CertificateName> certificateNames() {
+        List<CertificateName> names = new ArrayList<>();
+        if (config.cert__spiffe__as__username()) {
+            names.add(CertificateName.valueOf(
+                    "SPIFFE_" + config.cert__spiffe__username__format().toUpperCase(Locale.ROOT)));
         }
         if (config.cert__subject__dn__as__username()) {
-            name = CertificateName.SUBJECT_DN; // with both, as in RMQTT
+            names.add(CertificateName.SUBJECT_DN);
         }
+        if (config.cert__cn__as__username()) {
+            names.add(CertificateName.COMMON_NAME);
+        }
+        return names.isEmpty() ? List.of(CertificateName.NONE) : names;
+    }
+
+    private ConnectionPolicy.Access access(boolean allowsAnonymous, CertificateName name) {
         return new ConnectionPolicy.Access(
-                config.allow__anonymous(),
+                allowsAnonymous,
                 name,
                 config.limit__subscription(),
                 config.delayed__publish(),

@@ -1,7 +1,11 @@
 package org.rmqtt.transport.tls;
 
 import java.security.cert.X509Certificate;
+import java.security.cert.CertificateParsingException;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +17,11 @@ import org.rmqtt.api.tls.SubjectNames;
 
 /** Reads the identity of a client from its TLS session. Stateless. */
 public final class ClientCertificates {
+    /** The type of a subject alternative name that is a URI (RFC 5280, section 4.2.1.6). */
+    private static final Integer URI_NAME = 6;
+
+    private static final Pattern SPIFFE_ID = Pattern.compile("spiffe://[^/].*", Pattern.CASE_INSENSITIVE);
+
     private ClientCertificates() {}
 
     /** The chain that the client has shown; empty if there is none. */
@@ -33,7 +42,22 @@ public final class ClientCertificates {
                 SubjectNames.commonName(certificate.getSubjectX500Principal()),
                 subject,
                 SubjectNames.of(certificate.getSubjectX500Principal()),
-                withDetails ? details(certificate) : Map.of());
+                withDetails ? details(certificate) : Map.of(),
+                spiffeId(certificate));
+    }
+
+    /** An X.509-SVID has exactly one URI. With several, the identity is ambiguous, so there is none. */
+    private static String spiffeId(X509Certificate certificate) {
+        try {
+            List<String> uris = Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> name.getFirst().equals(URI_NAME))
+                    .map(name -> name.get(1).toString())
+                    .toList();
+            return uris.size() == 1 && SPIFFE_ID.matcher(uris.getFirst()).matches() ? uris.getFirst() : null;
+        } catch (CertificateParsingException e) {
+            return null;
+        }
     }
 
     private static Map<String, String> details(X509Certificate certificate) {

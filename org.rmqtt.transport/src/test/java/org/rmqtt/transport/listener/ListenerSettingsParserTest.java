@@ -157,6 +157,7 @@ class ListenerSettingsParserTest {
                 "addr | 0.0.0.0:99999 | such as 0.0.0.0:1883",
                 "addr | no.such.host.invalid:1 | an address of this host",
                 "enable | maybe | true or false",
+                "allow_anonymous | lan | one of false, local, true",
                 "backlog | 0 | of at least 1",
                 "max_connections | -1 | of at least 1",
                 "max_handshaking_limit | 0 | of at least 1",
@@ -182,6 +183,27 @@ class ListenerSettingsParserTest {
                 .isThrownBy(() -> parse(Map.of(key, value)))
                 .withMessageStartingWith(PID + ": " + key + " = " + value + ": it must be ")
                 .withMessageContaining(allowed);
+    }
+
+    @Test
+    void rejectsAnUnknownKeyButNotThePropertiesOfAContainer() {
+        assertThat(parse(Map.of("service.pid", PID, ":org.apache.felix.configadmin.revision:", 1, "retain_available", true)))
+                .isEqualTo(parse(Map.of()));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parse(Map.of("verify_peer", true)))
+                .withMessage(PID + ": unknown key verify_peer");
+    }
+
+    @Test
+    void crlIsAnotherNameOfClientCrl() {
+        Map<String, Object> keys = new HashMap<>(Map.of("kind", "tls", "cert", "c", "key", "k", "crl", "a.crl"));
+        assertThatIllegalArgumentException().isThrownBy(() -> parse(keys)).withMessageStartingWith("crl requires cross_certificate");
+
+        keys.put("cross_certificate", true);
+        assertThat(parse(keys).tls().revocations()).asString().contains("a.crl");
+
+        keys.put("client_crl", "b.crl");
+        assertThatIllegalArgumentException().isThrownBy(() -> parse(keys)).withMessageContaining("set only one");
     }
 
     @Test
