@@ -135,16 +135,9 @@ final class ConnectCheck {
     /** The user name, or null: the one of the certificate and no other if the listener wants that, else the one of the packet. */
     static String username(Connect connect, ConnectionInfo info) {
         ConnectionPolicy.CertificateName wanted = info.policy().access().certificateName();
-        if (info.certificate() == null) {
-            return wanted == ConnectionPolicy.CertificateName.NONE ? connect.username() : null;
+        if (wanted == ConnectionPolicy.CertificateName.NONE) {
+            return connect.username();
         }
-        return switch (wanted) {
-            case NONE -> connect.username();
-            case COMMON_NAME -> info.certificate().commonName();
-            case SUBJECT_DN ->
-                info.certificate().subject().isEmpty()
-                        ? null
-                        : info.certificate().subject();
-        };
+        return info.certificate() == null ? null : wanted.nameIn(info.certificate());
     }
 }
