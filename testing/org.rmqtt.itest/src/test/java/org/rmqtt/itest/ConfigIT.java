@@ -163,12 +163,12 @@ class ConfigIT {
     }
 
     @Test
-    void anUnknownKeyIsReportedWithTheNearestKnownOne() throws Exception {
+    void anUnknownKeyOfAListenerIsRejectedWithTheNearestKnownOne() throws Exception {
         int mark = broker.mark();
         append("listener.tcp.external.max_inflihgt = 7");
         broker.awaitLine(
                 mark,
-                line -> line.contains("WARN") && line.contains("did you mean listener.tcp.external.max_inflight?"));
+                line -> line.contains("change rejected") && line.contains("did you mean listener.tcp.external.max_inflight?"));
     }
 
     @Test

@@ -61,6 +61,17 @@ record Configured(Map<String, Object> values) {
         return List.of("tcp", "ws").contains(text("kind"));
     }
 
+    boolean isWebSocketListener() {
+        return text("kind").startsWith("ws");
+    }
+
+    /** A loopback listener with the PROXY protocol or trusted proxies serves the clients of its proxy. */
+    boolean isReachableListener() {
+        return !isLoopbackListener()
+                || isTrue("proxy_protocol")
+                || (isWebSocketListener() && !texts("trusted_proxies").isEmpty());
+    }
+
     boolean isLoopbackListener() {
         return ConfigValues.isLoopback(text("addr"))
                 || ValueType.SocketAddress.unixPath(text("addr")).isPresent();

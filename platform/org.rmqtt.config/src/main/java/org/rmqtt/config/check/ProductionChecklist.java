@@ -85,8 +85,10 @@ final class ProductionChecklist {
                 checked(
                         "Refuse anonymous clients",
                         listeners(
-                                each -> isReachable(each) && each.isTrue("allow_anonymous"),
+                                each -> each.isReachableListener() && each.isTrue("allow_anonymous"),
                                 ".allow_anonymous is true")),
+                checked("Remove the other settings that can admit a stranger", List.of())
+                        .withWarnings(PermissiveSettings.find(loaded, started)),
                 checked(
                         "Use TLS beyond loopback",
                         listeners(
@@ -111,12 +113,12 @@ final class ProductionChecklist {
 
     private List<ChecklistItem> capacity() {
         List<String> rates = new ArrayList<>(listeners(
-                each -> isReachable(each)
+                each -> each.isReachableListener()
                         && !each.limits("max_publishes_per_second")
                         && !each.limits("max_bytes_per_second"),
                 " has neither max_publishes_per_second nor max_bytes_per_second"));
         rates.addAll(listeners(
-                each -> isReachable(each) && !each.limits("max_connections_per_address"),
+                each -> each.isReachableListener() && !each.limits("max_connections_per_address"),
                 ".max_connections_per_address is unlimited"));
         return List.of(
                 checked("Review the limits that drop acknowledged messages", unreviewedLimits())
@@ -208,14 +210,6 @@ final class ProductionChecklist {
                         finding(!sendsAlarms, "the web-hook plug-in is not started, or has no rule.alarm_raised")),
                 partlyChecked(
                         "Probe /api/v1/health/ready from outside", finding(api.isEmpty(), "the HTTP API is disabled")));
-    }
-
-    /** A loopback listener with the PROXY protocol or trusted proxies serves the clients of its proxy. */
-    private static boolean isReachable(Configured listener) {
-        return !listener.isLoopbackListener()
-                || listener.isTrue("proxy_protocol")
-                || (listener.text("kind").startsWith("ws")
-                        && !listener.texts("trusted_proxies").isEmpty());
     }
 
     private List<String> listeners(Predicate<Configured> isOpen, String finding) {

@@ -25,6 +25,9 @@ public final class Declaration {
     private final boolean isOnlyPlugin;
     private Section section;
 
+    /** Null until it is first needed. */
+    private Boolean isSecurity;
+
     private Declaration(JarClasses classes, String clause, String plugins) throws IOException {
         String[] parts = clause.strip().split("\\s*;\\s*", 2);
         String[] names = parts[0].split("\\s*=\\s*");
@@ -68,6 +71,14 @@ public final class Declaration {
     /** Whether the bundle has no other plug-in, so that this one starts with it. */
     boolean isOnlyPlugin() {
         return isOnlyPlugin;
+    }
+
+    /** Whether the plug-in decides who may connect, sign in or use a topic. */
+    public synchronized boolean isSecurity() {
+        if (isSecurity == null) {
+            isSecurity = SecurityBundles.contains(plugin, classes.jar());
+        }
+        return isSecurity;
     }
 
     /** The name of the settings interface. */

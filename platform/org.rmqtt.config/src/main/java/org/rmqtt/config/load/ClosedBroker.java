@@ -12,7 +12,7 @@ import org.rmqtt.config.key.PluginCatalog;
 /** Recognizes a configuration that gives clients no way to log in. RMQTT accepts clients with such a configuration. */
 public final class ClosedBroker {
     private static final List<String> ADMITTING_KEYS =
-            List.of("allow_anonymous", "cert_cn_as_username", "cert_subject_dn_as_username");
+            List.of("allow_anonymous", "cert_cn_as_username", "cert_subject_dn_as_username", "cert_spiffe_as_username");
 
     private ClosedBroker() {}
 
@@ -27,14 +27,14 @@ public final class ClosedBroker {
                 ? Optional.empty()
                 : Optional.of(
                         "No listener allows anonymous clients and no authentication plug-in is listed, so clients are"
-                                + " refused. Set allow_anonymous = true, or add a plug-in such as rmqtt-auth-file to"
+                                + " refused. Set allow_anonymous = \"local\", or add a plug-in such as rmqtt-auth-file to"
                                 + " plugins.default_startups");
     }
 
     private static boolean admits(Map.Entry<String, Map<String, Object>> component) {
         Map<String, Object> values = component.getValue();
         if (component.getKey().startsWith(Catalog.LISTENER_PID)) {
-            return ADMITTING_KEYS.stream().map(values::get).anyMatch(Boolean.TRUE::equals);
+            return ADMITTING_KEYS.stream().map(values::get).anyMatch(value -> value != null && !value.equals(false));
         }
         return values.get("rules") instanceof String[] rules
                 && Stream.of(rules).anyMatch(rule -> rule.contains("password"));

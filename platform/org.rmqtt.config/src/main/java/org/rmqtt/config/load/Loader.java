@@ -16,13 +16,13 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.CorePlugins;
+import org.rmqtt.config.key.Declaration;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.Paths;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.RuleLists;
 import org.rmqtt.config.key.Section;
-import org.rmqtt.config.key.SecurityTypos;
 import org.rmqtt.config.load.Findings.Where;
 import org.rmqtt.config.load.Problem.Severity;
 import org.rmqtt.config.load.Value.Source;
@@ -32,6 +32,11 @@ import org.rmqtt.support.toml.TomlFile;
 public final class Loader {
     private static final String LISTENER = "listener";
     private static final String EVERYWHERE = "0.0.0.0:1883";
+
+    private static final String RUN_TIME_CHANGE = "run-time change";
+
+    /** RMQTT accepts this key, and overwrites its value. */
+    private static final DeclaredKey LISTENER_NAME = DeclaredKey.ignored("name", "a listener is named after its table");
 
     /** RMQTT's name for {@code http.laddr} in the file of a shipped plug-in. */
     private static final String HTTP_ADDRESS = "http_laddr";
@@ -158,7 +163,7 @@ public final class Loader {
         Section section = catalog.main().get(first);
         DeclaredKey key = section == null ? null : section.key(rest);
         if (key == null) {
-            unknown(path, where, mainPaths());
+            unknown(unknownKey(path, mainPaths()), where, false);
         } else {
             take(section.pid(), key, path, raw, source, where);
         }
@@ -171,27 +176,23 @@ public final class Loader {
         }
         ListenerPath parts = ListenerPath.of(rest).orElse(null);
         if (parts == null) {
-            findings.add(Severity.WARNING, where, path + " is ignored: expected listener.<kind>.<name>.<key>");
+            unknown("unknown key " + path + "; expected listener.<kind>.<name>.<key>", where, true);
             return;
         }
         String name = parts.kind() + "." + parts.name();
         if (!Catalog.LISTENER_KINDS.contains(parts.kind())) {
-            unknown(
-                    path,
-                    where,
-                    Catalog.LISTENER_KINDS.stream()
-                            .map(kind -> LISTENER + "." + kind)
-                            .toList());
+            String kinds = String.join(", ", Catalog.LISTENER_KINDS);
+            unknown("unknown key " + path + "; the kind of a listener is one of " + kinds, where, true);
         } else {
             String pid = Catalog.LISTENER_PID + "~" + name;
             listeners.putIfAbsent(name, where);
             values.computeIfAbsent(pid, p -> new LinkedHashMap<>());
-            DeclaredKey key = catalog.listener().key(parts.key());
+            DeclaredKey key = parts.key().equals(LISTENER_NAME.name()) ? LISTENER_NAME : catalog.listener().key(parts.key());
             if (key == null) {
                 List<String> known = catalog.listener().keys().stream()
                         .map(other -> LISTENER + "." + name + "." + other.name())
                         .toList();
-                unknown(path, where, known);
+                unknown(unknownKey(path, known), where, true);
             } else {
                 take(pid, key, path, raw, source, where);
                 if (key.name().equals("addr")) {
@@ -205,12 +206,10 @@ public final class Loader {
         DeclaredKey key = catalog.listener().key(name);
         if (key == null) {
             String prefix = LISTENER + "." + ListenerPath.DEFAULTS;
-            unknown(
-                    path,
-                    where,
-                    catalog.listener().keys().stream()
+            List<String> known = catalog.listener().keys().stream()
                             .map(other -> prefix + other.name())
-                            .toList());
+                            .toList();
+            unknown(unknownKey(path, known), where, true);
         } else if (key.name().equals("addr")) {
             findings.add(Severity.ERROR, where, path + " is not allowed: each listener needs its own address");
         } else {
@@ -245,9 +244,24 @@ public final class Loader {
         }
     }
 
-    private void unknown(String path, Where where, List<String> known) {
-        String hint = Nearest.hint(path, known);
-        findings.addUnknownKey(where, "unknown key " + path + hint);
+    private static String unknownKey(String path, List<String> known) {
+        return "unknown key " + path + Nearest.hint(path, known);
+    }
+
+    /**
+     * An unknown security setting may be meant to keep someone out, so it is an error. A stored run-time change is exempt: it was
+     * valid when it was made, and only a running broker can remove it.
+     */
+    private void unknown(String text, Where where, boolean isSecurity) {
+        if (isSecurity && !where.text().equals(RUN_TIME_CHANGE)) {
+            findings.add(Severity.ERROR, where, text);
+        } else {
+            findings.addUnknownKey(where, text);
+        }
+    }
+
+    private boolean isSecurity(String plugin) {
+        return catalog.declaration(plugin).filter(Declaration::isSecurity).isPresent();
     }
 
     private List<String> mainPaths() {
@@ -298,11 +312,8 @@ public final class Loader {
             return;
         }
         DeclaredKey key = known.key(path);
-        Optional<String> meant = key == null ? SecurityTypos.key(plugin, path, known) : Optional.empty();
-        if (meant.isPresent()) {
-            findings.add(Severity.ERROR, where, "unknown key " + path + "; did you mean " + meant.get() + "?");
-        } else if (key == null) {
-            unknown(path, where, known.schema().beside(path));
+        if (key == null) {
+            unknown(unknownKey(path, known.schema().beside(path)), where, isSecurity(plugin));
         } else {
             take(known.pid(), key, path, raw, source, where);
         }
@@ -344,7 +355,7 @@ public final class Loader {
                 case FLAW -> findings.add(Severity.FLAW, where, found.text());
                 case UNUSABLE -> findings.add(isStarted ? Severity.FLAW : Severity.WARNING, where, found.text());
                 case WARNING -> findings.add(Severity.WARNING, where, found.text());
-                case UNKNOWN -> findings.addUnknownKey(where, known.explain(found));
+                case UNKNOWN -> unknown(known.explain(found), where, isSecurity(plugin));
                 case IGNORED -> {
                     if (isStarted) {
                         findings.add(Severity.WARNING, where, found.text());
@@ -449,7 +460,7 @@ public final class Loader {
 
     private Overrides overrides(Map<String, Map<String, Object>> configured) {
         findings.nextSource();
-        Where where = findings.at("run-time change");
+        Where where = findings.at(RUN_TIME_CHANGE);
         Overrides overrides = sources.overrides().rebase(configured);
         overrides
                 .values(configured)
@@ -494,12 +505,12 @@ public final class Loader {
         });
         if (!named) {
             Value anonymous = values.get(prefix + "tcp.external").get("allow_anonymous");
-            if (anonymous == null || !Boolean.TRUE.equals(anonymous.value())) {
+            if (anonymous == null || Boolean.FALSE.equals(anonymous.value())) {
                 findings.add(
                         Severity.INFO,
                         findings.at("no tcp or tls listener is configured"),
                         "using the default listener at " + EVERYWHERE + "; anonymous clients may connect only with"
-                                + " listener.tcp.external.allow_anonymous = true");
+                                + " listener.tcp.external.allow_anonymous = \"local\" or true");
             }
         }
         for (String pid : List.copyOf(values.keySet())) {

@@ -172,6 +172,10 @@ class ProductionChecklistTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             main | allow_anonymous = false | allow_anonymous = true | listener.tls.a.allow_anonymous is true
             main | allow_anonymous = true | "allow_anonymous = true\\nproxy_protocol = true" | listener.tcp.local.allow_anonymous
+            main | allow_anonymous = false | session_takeover = 'any' | listener.tls.a.session_takeover is any
+            main | "enable = false\\naddr = '0.0.0.0" | "allow_anonymous = true\\naddr = '127.0.0.1" | any web page
+            main | enable = false | trusted_proxies = ['0.0.0.0/0'] | listener.ws.off.trusted_proxies includes every address
+            rmqtt-http-api | message_expiry_interval = '0' | http_allow_anonymous = true | http_allow_anonymous is true
             main | enable = false | "" | listener.ws.off accepts connections without TLS
             main | ", cert = 'c'" | "" | http.cert or http.key is not set
             main | max_mqueue_len = 10 | "" | listener.tls.a.max_mqueue_len is not set
@@ -192,8 +196,45 @@ class ProductionChecklistTest {
             rmqtt-cluster-raft | secret | insecure = true\\nsecret | set tls.certificate
             """)
     void namesWhatAnEditOpens(String file, String old, String replacement, String finding) {
-        files.put(file, files.get(file).replace(old, replacement.replace("\\n", "\n")));
+        files.put(file, files.get(file).replace(old.replace("\\n", "\n"), replacement.replace("\\n", "\n")));
         assertThat(findings()).anyMatch(text -> text.contains(finding));
+    }
+
+    @Test
+    void anonymousClientsOfThisMachineAreNoStrangers() {
+        files.compute(MAIN, (name, text) -> text.replace("allow_anonymous = false", "allow_anonymous = 'local'"));
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void namesThePermissionsOfAuthenticatorsAsWarnings() {
+        files.put("rmqtt-auth-http", "deny_if_error = false");
+        files.put("rmqtt-auth-jwt", "validate_claims.exp = false");
+        assertThat(findings())
+                .map(text -> text.substring(0, text.lastIndexOf(':')))
+                .containsExactlyInAnyOrder("rmqtt-auth-http: deny_if_error is false", "rmqtt-auth-jwt: validate_claims.exp is false");
+        assertThat(items()).map(ChecklistItem::status).doesNotContain(ChecklistItem.Status.OPEN);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ['allow', { ipaddr = '10.0.0.0/8' }, 'connect']       | true  | true
+            ['allow', { user = 'a' }, 'connect']                  | true  | false
+            ['allow', { clientid = 'a' }]                         | true  | false
+            ['allow', { user = 'a' }, 'all', ['a/#']]             | true  | false
+            ['allow', { user = 'a', password = 'b' }, 'connect']  | false | false
+            ['allow', { attr.role = 'a' }, 'connect']             | false | false
+            ['allow', { user = 'a' }, 'pubsub', ['a/#']]          | false | false
+            ['deny', { user = 'a' }, 'connect']                   | false | false
+            ['allow', 'all']                                      | false | false
+            """)
+    void namesARuleThatAdmitsWithoutAPassword(String rule, boolean alone, boolean withAuthenticator) {
+        String finding = "rmqtt-acl: rule 1 allows CONNECT without a password";
+        files.put("rmqtt-acl", "rules = [\"" + rule + "\"]");
+        assertThat(findings().contains(finding)).isEqualTo(alone);
+
+        files.put("rmqtt-auth-file", "");
+        assertThat(findings().contains(finding)).isEqualTo(withAuthenticator);
     }
 
     @Test

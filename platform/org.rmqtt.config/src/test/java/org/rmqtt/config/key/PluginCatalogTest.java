@@ -8,6 +8,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
@@ -81,6 +83,11 @@ class PluginCatalogTest {
     @TempDir
     Path folder;
 
+    /** Further headers of the jar that a test writes, and the service of its component. */
+    private final Map<String, String> headers = new HashMap<>();
+
+    private String service = "java.lang.Runnable";
+
     @BeforeAll
     static void compile() throws IOException {
         Path source = Files.writeString(classes.resolve("MineConfig.java"), SOURCE);
@@ -94,7 +101,10 @@ class PluginCatalogTest {
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
         manifest.getMainAttributes().putValue("RMQTT-Plugin", plugin);
         manifest.getMainAttributes().putValue(MoreKeys.HEADER, header);
+        headers.forEach(manifest.getMainAttributes()::putValue);
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(folder.resolve(name)), manifest)) {
+            jar.putNextEntry(new JarEntry("OSGI-INF/component.xml"));
+            jar.write(("<provide interface=\"" + service + "\"/>").getBytes(StandardCharsets.UTF_8));
             for (String type : List.of("MineConfig", "Fence", "FenceCheck", "Expanding")) {
                 jar.putNextEntry(new JarEntry(type + ".class"));
                 Files.copy(classes.resolve(type + ".class"), jar);
@@ -141,6 +151,27 @@ class PluginCatalogTest {
                         "rmqtt-mine.toml:3: sled.path has no effect: there is none",
                         "rmqtt-mine.toml:4: unknown key ladr; did you mean laddr?",
                         "rmqtt-mine.toml:5: laddr = a: it must be " + new ValueType.Address().allowed());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MineConfig, security, java.lang.Runnable, true",
+        "Expanding, security, java.lang.Runnable, true",
+        "MineConfig, securty, java.lang.Runnable, true",
+        "MineConfig, '', org.rmqtt.api.security.Authorizer, true",
+        "MineConfig, '', org.rmqtt.api.login.IdentityProvider, true",
+        "MineConfig, '', org.rmqtt.api.event.BrokerListener, false",
+        "Expanding, other, java.lang.Runnable, false"
+    })
+    void anUnknownKeyRejectsOnlyTheFileOfASecurityPlugin(String type, String kind, String provided, boolean isRejected)
+            throws IOException {
+        headers.putAll(Map.of("RMQTT-Kind", kind, "Service-Component", "OSGI-INF/*.xml"));
+        service = provided;
+
+        Loaded loaded = loadDeployed("acme-fence=" + type, "workers = 1", "color = 'red'");
+
+        assertThat(loaded.isUsable()).isNotEqualTo(isRejected);
+        assertThat(loaded.problems()).map(Problem::text).singleElement().asString().startsWith("f:2: ").contains("color");
     }
 
     @Test

@@ -121,7 +121,12 @@ public final class TestCatalog {
 
         boolean proxy__protocol() default false;
 
-        boolean allow__anonymous() default false;
+        @Takes(words = {"false", "local", "true"})
+        String allow__anonymous() default "false";
+
+        String session__takeover() default "authorized";
+
+        String[] trusted__proxies() default {};
 
         String ticket__secret__file() default "";
 

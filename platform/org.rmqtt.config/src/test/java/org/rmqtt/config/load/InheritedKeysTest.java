@@ -77,6 +77,8 @@ class InheritedKeysTest {
         assertThat(ClosedBroker.notice(load(), catalog)).isPresent();
         assertThat(ClosedBroker.notice(load("listener.defaults.allow_anonymous = true"), catalog))
                 .isEmpty();
+        assertThat(ClosedBroker.notice(load("listener.defaults.allow_anonymous = 'local'"), catalog))
+                .isEmpty();
         assertThat(ClosedBroker.notice(load("plugins.default_startups = ['rmqtt-auth-file']"), catalog))
                 .isEmpty();
     }

@@ -110,6 +110,51 @@ class LoaderTest {
         assertThat(texts(loaded)).anyMatch(text -> text.contains("anonymous clients"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "'\"yes\"', true", "0, false", "'\"Local\"', local"})
+    void allowAnonymousIsAFlagOrLocal(String written, String value) {
+        Loaded loaded = load("listener.tcp.a.addr = '127.0.0.1:1'", "listener.defaults.allow_anonymous = " + written);
+        assertThat(loaded.properties().get(LISTENER + "tcp.a"))
+                .containsEntry("allow_anonymous", value.equals("local") ? value : Boolean.valueOf(value));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "listener.tcp.a.verify_peer",
+                "listener.defaults.verify_peer",
+                "listener.ssl.a.addr",
+                "listener.tcp.allow_anonymous",
+                "listener.allow_anonymous"
+            })
+    void anUnknownKeyOfAListenerRejectsTheFile(String path) {
+        Loaded loaded = load("listener.tcp.a.addr = '127.0.0.1:1'", path + " = true");
+        assertThat(loaded.refusal(loaded)).get().asString().startsWith("rmqtt.toml:2: unknown key " + path);
+    }
+
+    @Test
+    void anUnknownKeyOfAListenerInTheEnvironmentIsAnErrorToo() {
+        environment.put("RMQTT_LISTENER_TCP_A_VERIFY", "true");
+        Loaded loaded = load("listener.tcp.a.addr = '127.0.0.1:1'");
+        assertThat(loaded.refusal(loaded)).get().asString().contains("RMQTT_LISTENER_TCP_A_VERIFY: unknown key");
+    }
+
+    @Test
+    void theNameThatRmqttIgnoresIsAccepted() {
+        Loaded loaded = load("listener.tcp.a = { addr = '127.0.0.1:1', name = 'b' }");
+        assertThat(loaded.isUsable()).isTrue();
+        assertThat(loaded.properties().get(LISTENER + "tcp.a")).containsEntry("name", "tcp.a");
+    }
+
+    @Test
+    void aStoredRunTimeChangeOfAnUnknownKeyDoesNotPreventTheStart() {
+        Overrides stored = Overrides.NONE.with(LISTENER + "tcp.a", Map.of("retired", 1), Map.of());
+        TomlFile main = TomlFile.parse("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'");
+        Loaded loaded = Loader.load(new Sources(List.of(main), plugins, environment, Map.of(), stored), TestCatalog.with(null));
+        assertThat(loaded.isUsable()).isTrue();
+        assertThat(loaded.problems()).anyMatch(problem -> problem.isOversight() && problem.text().contains("retired"));
+    }
+
     @Test
     void aListenerThatIsSwitchedOffNeedsNoAddress() {
         assertThat(load("listener.tcp.a.enable = false").isUsable()).isTrue();
@@ -149,7 +194,7 @@ class LoaderTest {
 
     @Test
     void leavesTheVariablesOfKubernetesAndOfTheStartScriptAlone() {
-        for (String service : List.of("RMQTT", "RMQTT_CLIENTS", "RMQTT_PLUGIN_TEST")) {
+        for (String service : List.of("RMQTT", "RMQTT_CLIENTS", "RMQTT_PLUGIN_TEST", "RMQTT_LISTENER_TCP_EXTERNAL")) {
             environment.put(service + "_SERVICE_HOST", "10.0.0.7");
             environment.put(service + "_SERVICE_PORT", "1883");
             environment.put(service + "_SERVICE_PORT_MQTT", "1883");

@@ -71,7 +71,7 @@ class FailClosedIT {
                 "rmqtt-acl.toml|# nothing|the file is empty",
                 "rmqtt_acl.toml|rules = []|did you mean rmqtt-acl.toml?",
                 "rmqtt-acl.toml.txt|rules = []|did you mean rmqtt-acl.toml?",
-                "rmqtt-auth-http.toml|http_acl_request.params.a = 1|did you mean http_acl_req?",
+                "rmqtt-auth-http.toml|http_acl_request.params.a = 1|:1: unknown key http_acl_request.params.a",
                 "rmqtt-http-api.toml|http_bearer_tokn = 't'|did you mean http_bearer_token?",
                 "rmqtt-http-api.toml|api.http_bearer_token = 't'|did you mean http_bearer_token?",
                 "rmqtt_http_api.toml|http_bearer_token = 't'|did you mean rmqtt-http-api.toml?",
@@ -101,6 +101,9 @@ class FailClosedIT {
             broker.plugin(ACL, RULES + "\ncolour_of_the_shed = 1");
             broker.plugin("rmqtt-weather", "a = 1");
             awaitAlarm(api, "unknown key colour_of_the_shed", true);
+            awaitAlarm(api, "change rejected", true);
+
+            broker.plugin(ACL, RULES);
             awaitAlarm(api, "change rejected", false);
             broker.awaitLine(
                     line -> line.contains("WARN") && line.contains("rmqtt-weather.toml: no known plug-in reads"));
