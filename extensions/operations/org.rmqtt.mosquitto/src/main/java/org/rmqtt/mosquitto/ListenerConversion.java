@@ -110,11 +110,7 @@ final class ListenerConversion {
      */
     String convert(int number, AccessConversion access) throws IOException {
         address();
-        toml.set(
-                "allow_anonymous",
-                listener.get("listener_allow_anonymous", "allow_anonymous")
-                        .map(Option::flag)
-                        .orElse(config.securityOf(listener).flag("allow_anonymous", config.isLocalOnly())));
+        toml.set("allow_anonymous", allowAnonymous());
         access.add(listener, kind + ".imported" + number, port, this::disable);
         listener.get("psk_hint").ifPresent(option -> disable(option, "TLS-PSK is not supported"));
         listener.get("bind_interface").ifPresent(option -> disable(option, "put the interface's address into addr"));
@@ -137,6 +133,14 @@ final class ListenerConversion {
         toml.set("session_takeover", "any");
         limits();
         return "\n[listener." + kind + ".imported" + number + "]\n" + toml;
+    }
+
+    /** Mosquitto's default admits anonymous clients only while it serves only this machine, so it must not outlast a new address. */
+    private Object allowAnonymous() {
+        return listener.get("listener_allow_anonymous", "allow_anonymous")
+                .or(() -> config.securityOf(listener).get("allow_anonymous"))
+                .<Object>map(Option::flag)
+                .orElse(config.isLocalOnly() ? "local" : false);
     }
 
     private void address() {

@@ -50,7 +50,7 @@ class ImportToolTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "persistence true | addr = \"127.0.0.1:1883\";allow_anonymous = true",
+                "persistence true | addr = \"127.0.0.1:1883\";allow_anonymous = \"local\"",
                 "max_connections -1 | addr = \"127.0.0.1:1883\"",
                 "port 1884 | addr = \"0.0.0.0:1884\";allow_anonymous = false",
                 "listener 1884 ::1;allow_anonymous true # for now | addr = \"[::1]:1884\";allow_anonymous = true",
@@ -76,8 +76,8 @@ class ImportToolTest {
                 "listener 1;accept_protocol_versions 3, 4,5;packet_buffer_size 9;retain_expiry_interval 1 | :1\"",
                 "global_max_connections 5;global_max_clients -1;listener 1;max_connections 9 | max_connections = 5",
                 "global_plugin /usr/lib/mosquitto_sparkplug_aware.so | \"rmqtt-sparkplug\"",
-                "plugin mosquitto_persist_sqlite.so;plugin_opt_sync full | allow_anonymous = true",
-                "plugin_load unused auth.so;plugin_opt_a b | allow_anonymous = true",
+                "plugin mosquitto_persist_sqlite.so;plugin_opt_sync full | allow_anonymous = \"local\"",
+                "plugin_load unused auth.so;plugin_opt_a b | allow_anonymous = \"local\"",
                 "per_listener_settings true;listener 1;listener_allow_anonymous true;allow_anonymous false | allow_anonymous = false",
                 "persistent_client_expiration 2m | session_expiry_interval = \"1440h\""
             })
