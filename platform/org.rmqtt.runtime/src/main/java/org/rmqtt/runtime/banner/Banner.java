@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Dictionary;
 import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -190,15 +192,18 @@ public final class Banner {
         }
     }
 
-    /** The names of the listeners that let clients in without credentials, or with some that nobody knows. */
-    private Set<String> anonymous() throws IOException, InvalidSyntaxException {
-        Set<String> names = new HashSet<>();
+    /** What the summary says of each listener that admits clients without credentials, by its name. */
+    private Map<String, String> anonymous() throws IOException, InvalidSyntaxException {
+        Map<String, String> names = new HashMap<>();
         Configuration[] found = configurations.listConfigurations("(service.factoryPid=" + LISTENER_PID + ")");
         for (Configuration each : found == null ? new Configuration[0] : found) {
             Dictionary<String, Object> settings = each.getProperties();
-            if (Boolean.parseBoolean(String.valueOf(settings.get("allow_anonymous")))) {
+            String value = String.valueOf(settings.get("allow_anonymous"));
+            boolean isLocal = value.equalsIgnoreCase("local");
+            if (isLocal || Boolean.parseBoolean(value)) {
                 String pid = each.getPid();
-                names.add(Objects.toString(settings.get("name"), pid.substring(pid.indexOf('~') + 1)));
+                names.put(Objects.toString(settings.get("name"), pid.substring(pid.indexOf('~') + 1)),
+                        isLocal ? ", anonymous clients only from this machine" : ", anonymous clients allowed");
             }
         }
         return names;
@@ -208,10 +213,10 @@ public final class Banner {
         List<String> lines = new ArrayList<>();
         lines.add("RMQTT " + Host.version(context) + ", node " + runtime.nodeId());
         Arrays.sort(listeners, Comparator.comparing(ListenerInfo::name));
-        Set<String> anonymous = anonymous();
+        Map<String, String> anonymous = anonymous();
         for (ListenerInfo info : listeners) {
             access.warning(info).ifPresent(warning -> LOG.warn("{}", warning));
-            String who = anonymous.contains(info.name()) ? ", anonymous clients allowed" : ", no anonymous clients";
+            String who = anonymous.getOrDefault(info.name(), ", no anonymous clients");
             lines.add(String.format(
                     "  %-18s %s", info.name(), address(info) + (info.address().isEmpty() ? "" : who)));
         }
