@@ -198,7 +198,7 @@ class DashboardSetupIT {
                 .doesNotContain("plant.max_inflight", "plant.key_password");
 
         browser.click(edit)
-                .click(input("allow_anonymous"))
+                .click("//select[@name='allow_anonymous']/option[.='local']")
                 .click(button("Save"))
                 .await(NO_DIALOG);
         Await.until("anonymous clients are accepted", () -> code(port, Peer.of(5, "anonymous")) == 0);
