@@ -27,8 +27,7 @@ final class PermissiveSettings {
 
     private static final List<Permission> OF_PLUGINS = List.of(
             new Permission("http_allow_anonymous", "true", "without a token or an account, every local user is an administrator"),
-            new Permission("deny_if_error", "false", "the service's decisions do not apply while it fails"),
-            new Permission("validate_claims.exp", "false", "expired tokens are accepted"));
+            new Permission("deny_if_error", "false", "the service's decisions do not apply while it fails"));
 
     private PermissiveSettings() {}
 

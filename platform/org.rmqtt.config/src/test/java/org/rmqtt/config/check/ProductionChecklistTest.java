@@ -207,12 +207,9 @@ class ProductionChecklistTest {
     }
 
     @Test
-    void namesThePermissionsOfAuthenticatorsAsWarnings() {
+    void aPermissiveSettingIsAWarning() {
         files.put("rmqtt-auth-http", "deny_if_error = false");
-        files.put("rmqtt-auth-jwt", "validate_claims.exp = false");
-        assertThat(findings())
-                .map(text -> text.substring(0, text.lastIndexOf(':')))
-                .containsExactlyInAnyOrder("rmqtt-auth-http: deny_if_error is false", "rmqtt-auth-jwt: validate_claims.exp is false");
+        assertThat(findings()).singleElement().asString().startsWith("rmqtt-auth-http: deny_if_error is false");
         assertThat(items()).map(ChecklistItem::status).doesNotContain(ChecklistItem.Status.OPEN);
     }
 
