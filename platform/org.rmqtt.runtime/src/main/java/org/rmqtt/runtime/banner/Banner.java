@@ -10,12 +10,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Dictionary;
-import java.util.HashSet;
 import java.util.HashMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -202,7 +200,8 @@ public final class Banner {
             boolean isLocal = value.equalsIgnoreCase("local");
             if (isLocal || Boolean.parseBoolean(value)) {
                 String pid = each.getPid();
-                names.put(Objects.toString(settings.get("name"), pid.substring(pid.indexOf('~') + 1)),
+                names.put(
+                        Objects.toString(settings.get("name"), pid.substring(pid.indexOf('~') + 1)),
                         isLocal ? ", anonymous clients only from this machine" : ", anonymous clients allowed");
             }
         }
