@@ -323,11 +323,14 @@ public sealed interface ValueType {
         @Override
         public Object convert(Object value) {
             String wanted = plain(value.toString());
-            Optional<Boolean> flag = words.contains("true") && words.contains("false") ? Flag.parse(value) : Optional.empty();
-            return flag.isPresent() ? flag.get() : words.stream()
-                    .filter(word -> plain(word).equals(wanted))
-                    .findFirst()
-                    .orElseThrow(() -> refused(this, null));
+            Optional<Boolean> flag =
+                    words.contains("true") && words.contains("false") ? Flag.parse(value) : Optional.empty();
+            return flag.isPresent()
+                    ? flag.get()
+                    : words.stream()
+                            .filter(word -> plain(word).equals(wanted))
+                            .findFirst()
+                            .orElseThrow(() -> refused(this, null));
         }
 
         private static String plain(String word) {

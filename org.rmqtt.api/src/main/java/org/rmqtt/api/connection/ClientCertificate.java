@@ -14,7 +14,8 @@ import java.util.Map;
  * @param spiffeId the SPIFFE ID, such as {@code spiffe://example.org/device/7}; null unless that is the only URI among the subject
  *     alternative names
  */
-public record ClientCertificate(String commonName, String subjectDn, String subject, Map<String, String> details, String spiffeId) {
+public record ClientCertificate(
+        String commonName, String subjectDn, String subject, Map<String, String> details, String spiffeId) {
     /** The details are copied. */
     public ClientCertificate {
         details = Map.copyOf(details);

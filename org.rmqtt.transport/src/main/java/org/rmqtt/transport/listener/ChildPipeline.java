@@ -253,7 +253,8 @@ final class ChildPipeline extends ChannelInitializer<Channel> implements Connect
         if (!settings.coalescesTlsPackets()) {
             TlsRecords.separatePackets(channel);
         }
-        ConnectionInfo info = settings.policies().applyTo(new ConnectionInfo(settings.name(), remote, local, certificate, settings.policy(), isRelayed));
+        ConnectionInfo info = settings.policies()
+                .applyTo(new ConnectionInfo(settings.name(), remote, local, certificate, settings.policy(), isRelayed));
         NettyConnection connection = new NettyConnection(
                 info,
                 loop,

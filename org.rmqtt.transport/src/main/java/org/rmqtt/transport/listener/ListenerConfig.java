@@ -254,7 +254,10 @@ import org.rmqtt.api.config.Takes;
     String client__crl() default "";
 
     /** RMQTT's name for {@code client_crl}. It is no alias, because a container passes the keys on as they are written. */
-    @AttributeDefinition(name = "crl", description = "RMQTT's name for `client_crl`. Set only one of them.", required = false)
+    @AttributeDefinition(
+            name = "crl",
+            description = "RMQTT's name for `client_crl`. Set only one of them.",
+            required = false)
     @Takes
     String crl() default "";
 
@@ -344,7 +347,9 @@ import org.rmqtt.api.config.Takes;
                 @Option(label = "path", value = "path"),
                 @Option(label = "name", value = "name")
             })
-    @Takes(words = {"uri", "path", "name"}, change = NEW)
+    @Takes(
+            words = {"uri", "path", "name"},
+            change = NEW)
     String cert__spiffe__username__format() default "uri";
 
     /** Whether details of clients' certificates are kept with the connection. */
@@ -473,7 +478,9 @@ import org.rmqtt.api.config.Takes;
                 @Option(label = "local", value = "local"),
                 @Option(label = "true", value = "true")
             })
-    @Takes(words = {"false", "local", "true"}, change = NEW)
+    @Takes(
+            words = {"false", "local", "true"},
+            change = NEW)
     String allow__anonymous() default "false";
 
     /** The least Keep Alive in seconds. */

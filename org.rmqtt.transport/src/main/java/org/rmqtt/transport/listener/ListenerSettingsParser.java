@@ -210,7 +210,8 @@ final class ListenerSettingsParser {
             return null;
         }
         if (locations.size() > 1) {
-            throw new IllegalArgumentException("crl is another name of client_crl, but their values differ: set only one");
+            throw new IllegalArgumentException(
+                    "crl is another name of client_crl, but their values differ: set only one");
         }
         if (!config.cross__certificate()) {
             throw new IllegalArgumentException(

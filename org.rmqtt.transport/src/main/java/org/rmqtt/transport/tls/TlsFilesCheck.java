@@ -24,7 +24,9 @@ public final class TlsFilesCheck {
             checks.caBundle("client_ca_certs");
         }
         if (tls.revocations() != null && tls.revocations().file() != null) {
-            checks.read(settings.text("client_crl").isBlank() ? "crl" : "client_crl", file -> tls.revocations().read());
+            checks.read(
+                    settings.text("client_crl").isBlank() ? "crl" : "client_crl",
+                    file -> tls.revocations().read());
         }
         return Stream.concat(checks.findings().stream(), warnings(settings, tls))
                 .toList();

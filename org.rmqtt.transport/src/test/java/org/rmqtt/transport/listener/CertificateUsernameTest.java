@@ -27,15 +27,22 @@ class CertificateUsernameTest {
             https://example.org/pump-7            | name | true  | common
             spiffe://example.org/a https://b/c    | uri  | false |
             """)
-    void theSpiffeIdComesFirstAndOnlyTheCertificateIsAFallback(String uris, String format, boolean usesCommonName, String expected)
-            throws Exception {
-        CertificateBuilder builder = new CertificateBuilder().subject("CN=common").setIsCertificateAuthority(true);
+    void theSpiffeIdComesFirstAndOnlyTheCertificateIsAFallback(
+            String uris, String format, boolean usesCommonName, String expected) throws Exception {
+        CertificateBuilder builder =
+                new CertificateBuilder().subject("CN=common").setIsCertificateAuthority(true);
         for (String uri : uris.split(" ", -1)) {
             builder.addSanUriName(uri);
         }
-        ClientCertificate certificate = ClientCertificates.of(builder.buildSelfSigned().getCertificate(), false);
+        ClientCertificate certificate =
+                ClientCertificates.of(builder.buildSelfSigned().getCertificate(), false);
         ListenerSettings settings = Listening.settings(
-                "cert_spiffe_as_username", true, "cert_spiffe_username_format", format, "cert_cn_as_username", usesCommonName);
+                "cert_spiffe_as_username",
+                true,
+                "cert_spiffe_username_format",
+                format,
+                "cert_cn_as_username",
+                usesCommonName);
         InetSocketAddress peer = new InetSocketAddress("192.0.2.1", 1);
 
         CertificateName source = settings.policies()

@@ -187,7 +187,8 @@ class ListenerSettingsParserTest {
 
     @Test
     void rejectsAnUnknownKeyButNotThePropertiesOfAContainer() {
-        assertThat(parse(Map.of("service.pid", PID, ":org.apache.felix.configadmin.revision:", 1, "retain_available", true)))
+        assertThat(parse(Map.of(
+                        "service.pid", PID, ":org.apache.felix.configadmin.revision:", 1, "retain_available", true)))
                 .isEqualTo(parse(Map.of()));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse(Map.of("verify_peer", true)))
@@ -197,7 +198,9 @@ class ListenerSettingsParserTest {
     @Test
     void crlIsAnotherNameOfClientCrl() {
         Map<String, Object> keys = new HashMap<>(Map.of("kind", "tls", "cert", "c", "key", "k", "crl", "a.crl"));
-        assertThatIllegalArgumentException().isThrownBy(() -> parse(keys)).withMessageStartingWith("crl requires cross_certificate");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parse(keys))
+                .withMessageStartingWith("crl requires cross_certificate");
 
         keys.put("cross_certificate", true);
         assertThat(parse(keys).tls().revocations()).asString().contains("a.crl");

@@ -26,8 +26,10 @@ class LocalClientsTest {
 
     private static ConnectionInfo upgrade(Listening server, String headers) throws Exception {
         try (WebSocketClient client = new WebSocketClient(SocketFactory.getDefault(), server.listener.boundAddress())) {
-            client.request("GET /mqtt HTTP/1.1\r\nHost: rebound.example\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                    + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n" + headers + "\r\n\r\n");
+            client.request(
+                    "GET /mqtt HTTP/1.1\r\nHost: rebound.example\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                            + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n" + headers
+                            + "\r\n\r\n");
             client.connect(MqttVersion.V5);
             return server.gate.take().connection().info();
         }
@@ -102,12 +104,20 @@ class LocalClientsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"local, 127.0.0.1, true", "local, ::1, true", "local, 192.0.2.1, false", "true, 192.0.2.1, true", "false, 127.0.0.1, false", "'', 127.0.0.1, false"})
+    @CsvSource({
+        "local, 127.0.0.1, true",
+        "local, ::1, true",
+        "local, 192.0.2.1, false",
+        "true, 192.0.2.1, true",
+        "false, 127.0.0.1, false",
+        "'', 127.0.0.1, false"
+    })
     void theAddressDecidesOnlyWithLocal(String value, String address, boolean isAllowed) {
         ListenerSettings settings = Listening.settings("allow_anonymous", value);
         InetSocketAddress peer = new InetSocketAddress(address, 1);
 
-        assertThat(allowsAnonymous(settings.policies().applyTo(new ConnectionInfo("a", peer, peer, null, settings.policy()))))
+        assertThat(allowsAnonymous(
+                        settings.policies().applyTo(new ConnectionInfo("a", peer, peer, null, settings.policy()))))
                 .isEqualTo(isAllowed);
     }
 
