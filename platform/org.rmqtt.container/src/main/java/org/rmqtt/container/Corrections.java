@@ -3,6 +3,7 @@ package org.rmqtt.container;
 import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
@@ -10,13 +11,12 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.ConfigurationPlugin;
-import org.rmqtt.api.config.DefaultPlugins;
-import org.rmqtt.config.key.PluginKeys;
-import org.rmqtt.config.key.Section;
-import java.util.Locale;
 import org.rmqtt.api.config.DeclaredKey;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.key.Nearest;
+import org.rmqtt.config.key.PluginKeys;
+import org.rmqtt.config.key.Section;
 
 /** Corrects a configuration of the broker on its way to the component, where ignoring a fault would grant access. Thread-safe. */
 record Corrections(BundleContext context, PluginKeys keys) implements ConfigurationPlugin {

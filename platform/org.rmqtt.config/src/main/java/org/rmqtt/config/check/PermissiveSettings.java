@@ -15,18 +15,23 @@ import org.rmqtt.support.toml.Canonical;
 final class PermissiveSettings {
     private record Permission(String key, String value, String effect) {
         Stream<String> findIn(Configured settings, String prefix) {
-            return settings.text(key).equals(value) ? Stream.of(prefix + key + " is " + value + ": " + effect) : Stream.empty();
+            return settings.text(key).equals(value)
+                    ? Stream.of(prefix + key + " is " + value + ": " + effect)
+                    : Stream.empty();
         }
     }
 
     private static final Permission ANY_TAKEOVER =
             new Permission("session_takeover", "any", "whoever knows a client id gets that client's session");
 
-    private static final Permission ANY_PAGE =
-            new Permission("allow_anonymous", "true", "any web page in a browser on this machine can connect; set \"local\"");
+    private static final Permission ANY_PAGE = new Permission(
+            "allow_anonymous", "true", "any web page in a browser on this machine can connect; set \"local\"");
 
     private static final List<Permission> OF_PLUGINS = List.of(
-            new Permission("http_allow_anonymous", "true", "without a token or an account, every local user is an administrator"),
+            new Permission(
+                    "http_allow_anonymous",
+                    "true",
+                    "without a token or an account, every local user is an administrator"),
             new Permission("deny_if_error", "false", "the service's decisions do not apply while it fails"));
 
     private PermissiveSettings() {}
@@ -40,11 +45,14 @@ final class PermissiveSettings {
         boolean hasAuthenticator = started.stream().anyMatch(plugin -> plugin.startsWith("rmqtt-auth-"));
         for (String plugin : started) {
             Configured settings = Configured.plugin(loaded, plugin);
-            OF_PLUGINS.stream().flatMap(each -> each.findIn(settings, plugin + ": ")).forEach(findings::add);
+            OF_PLUGINS.stream()
+                    .flatMap(each -> each.findIn(settings, plugin + ": "))
+                    .forEach(findings::add);
             if (DefaultPlugins.SECURITY.contains(plugin) && settings.values().get("rules") instanceof String[] rules) {
                 IntStream.range(0, rules.length)
                         .filter(index -> admitsWithoutPassword(rules[index], hasAuthenticator))
-                        .forEach(index -> findings.add(plugin + ": rule " + (index + 1) + " allows CONNECT without a password"));
+                        .forEach(index ->
+                                findings.add(plugin + ": rule " + (index + 1) + " allows CONNECT without a password"));
             }
         }
         return findings;
@@ -53,11 +61,13 @@ final class PermissiveSettings {
     /** Anonymous clients on a reachable listener have an item of their own in the checklist. */
     private static Stream<String> ofListener(Configured listener) {
         String prefix = listener.listenerName() + ".";
-        List<String> findings = new ArrayList<>(ANY_TAKEOVER.findIn(listener, prefix).toList());
+        List<String> findings =
+                new ArrayList<>(ANY_TAKEOVER.findIn(listener, prefix).toList());
         if (listener.isWebSocketListener() && !listener.isReachableListener()) {
             ANY_PAGE.findIn(listener, prefix).forEach(findings::add);
         }
-        if (listener.isWebSocketListener() && listener.texts("trusted_proxies").stream().anyMatch(network -> network.endsWith("/0"))) {
+        if (listener.isWebSocketListener()
+                && listener.texts("trusted_proxies").stream().anyMatch(network -> network.endsWith("/0"))) {
             findings.add(prefix + "trusted_proxies includes every address: any client can choose its address");
         }
         return findings.stream();

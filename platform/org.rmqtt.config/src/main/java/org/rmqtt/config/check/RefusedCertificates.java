@@ -50,7 +50,9 @@ final class RefusedCertificates {
 
     private static boolean needsAuthenticator(Map<String, Object> listener) {
         return isTrue(listener, "cross_certificate")
-                && (isTrue(listener, "cert_cn_as_username") || isTrue(listener, "cert_subject_dn_as_username") || isTrue(listener, "cert_spiffe_as_username"))
+                && (isTrue(listener, "cert_cn_as_username")
+                        || isTrue(listener, "cert_subject_dn_as_username")
+                        || isTrue(listener, "cert_spiffe_as_username"))
                 && !isTrue(listener, "allow_anonymous")
                 && !"false".equals(String.valueOf(listener.get("enable")));
     }

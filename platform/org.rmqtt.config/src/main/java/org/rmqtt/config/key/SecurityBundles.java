@@ -15,8 +15,8 @@ final class SecurityBundles {
     /** Any other value of {@code RMQTT-Kind} counts as {@code security}, as it does at run time. */
     private static final List<String> OTHER_KINDS = List.of("", "cluster", "storage", "other");
 
-    private static final Pattern SECURITY_SERVICE = Pattern.compile(
-            "<(?:\\w+:)?provide\\s+interface\\s*=\\s*[\"']org\\.rmqtt\\.api\\.[\\w.]+\\."
+    private static final Pattern SECURITY_SERVICE =
+            Pattern.compile("<(?:\\w+:)?provide\\s+interface\\s*=\\s*[\"']org\\.rmqtt\\.api\\.[\\w.]+\\."
                     + "(?:Authenticator|Authorizer|Gatekeeper|TenantResolver|IdentityProvider)[\"']");
 
     private SecurityBundles() {}
@@ -39,6 +39,8 @@ final class SecurityBundles {
     private static boolean providesSecurityService(BundleJar jar) throws IOException {
         return jar.readAll().entrySet().stream()
                 .filter(entry -> entry.getKey().endsWith(".xml"))
-                .anyMatch(entry -> SECURITY_SERVICE.matcher(new String(entry.getValue(), UTF_8)).find());
+                .anyMatch(entry -> SECURITY_SERVICE
+                        .matcher(new String(entry.getValue(), UTF_8))
+                        .find());
     }
 }

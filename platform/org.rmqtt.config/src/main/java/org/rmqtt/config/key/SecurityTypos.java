@@ -1,13 +1,9 @@
 package org.rmqtt.config.key;
 
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
-import org.rmqtt.api.config.KeyCatalog;
 
 /** Finds misspelt names of security plug-ins. Ignoring one would leave the broker open, so it is an error. */
 public final class SecurityTypos {

@@ -187,7 +187,9 @@ public final class Loader {
             String pid = Catalog.LISTENER_PID + "~" + name;
             listeners.putIfAbsent(name, where);
             values.computeIfAbsent(pid, p -> new LinkedHashMap<>());
-            DeclaredKey key = parts.key().equals(LISTENER_NAME.name()) ? LISTENER_NAME : catalog.listener().key(parts.key());
+            DeclaredKey key = parts.key().equals(LISTENER_NAME.name())
+                    ? LISTENER_NAME
+                    : catalog.listener().key(parts.key());
             if (key == null) {
                 List<String> known = catalog.listener().keys().stream()
                         .map(other -> LISTENER + "." + name + "." + other.name())
@@ -207,8 +209,8 @@ public final class Loader {
         if (key == null) {
             String prefix = LISTENER + "." + ListenerPath.DEFAULTS;
             List<String> known = catalog.listener().keys().stream()
-                            .map(other -> prefix + other.name())
-                            .toList();
+                    .map(other -> prefix + other.name())
+                    .toList();
             unknown(unknownKey(path, known), where, true);
         } else if (key.name().equals("addr")) {
             findings.add(Severity.ERROR, where, path + " is not allowed: each listener needs its own address");

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
@@ -171,7 +171,12 @@ class PluginCatalogTest {
         Loaded loaded = loadDeployed("acme-fence=" + type, "workers = 1", "color = 'red'");
 
         assertThat(loaded.isUsable()).isNotEqualTo(isRejected);
-        assertThat(loaded.problems()).map(Problem::text).singleElement().asString().startsWith("f:2: ").contains("color");
+        assertThat(loaded.problems())
+                .map(Problem::text)
+                .singleElement()
+                .asString()
+                .startsWith("f:2: ")
+                .contains("color");
     }
 
     @Test

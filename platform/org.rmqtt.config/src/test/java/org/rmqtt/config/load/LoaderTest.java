@@ -150,9 +150,11 @@ class LoaderTest {
     void aStoredRunTimeChangeOfAnUnknownKeyDoesNotPreventTheStart() {
         Overrides stored = Overrides.NONE.with(LISTENER + "tcp.a", Map.of("retired", 1), Map.of());
         TomlFile main = TomlFile.parse("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'");
-        Loaded loaded = Loader.load(new Sources(List.of(main), plugins, environment, Map.of(), stored), TestCatalog.with(null));
+        Loaded loaded =
+                Loader.load(new Sources(List.of(main), plugins, environment, Map.of(), stored), TestCatalog.with(null));
         assertThat(loaded.isUsable()).isTrue();
-        assertThat(loaded.problems()).anyMatch(problem -> problem.isOversight() && problem.text().contains("retired"));
+        assertThat(loaded.problems())
+                .anyMatch(problem -> problem.isOversight() && problem.text().contains("retired"));
     }
 
     @Test
