@@ -28,8 +28,9 @@ public final class NewKeys {
      * A setting to change before a rollback.
      *
      * @param step its setting has the value in question, which another source may override
+     * @param isNewKey false if only the value is new
      */
-    public record Found(RollbackStep step) {
+    public record Found(RollbackStep step, boolean isNewKey) {
         /** The setting of the step. */
         public Setting setting() {
             return step.setting();
@@ -38,8 +39,11 @@ public final class NewKeys {
         /** What is wrong, and what to do. */
         public String advice() {
             String key = (setting().plugin() + " " + setting().key()).strip();
+            if (isNewKey) {
+                return "the previous release does not have " + key + "; remove the key before a rollback to it";
+            }
             return step.values().isEmpty()
-                    ? "the previous release does not have " + key + "; remove the key before a rollback to it"
+                    ? "the previous release does not accept the value of " + key + "; change it before a rollback to it"
                     : "the previous release does not accept " + String.join(", ", step.values()) + " in " + key
                             + "; remove only that from the list before a rollback to it";
         }
@@ -79,7 +83,7 @@ public final class NewKeys {
             List<String> values = isNewKey ? List.of() : newValues(value, rules);
             if (isNewKey || !values.isEmpty()) {
                 Setting source = new Setting(setting.plugin(), key, value, List.of());
-                found.add(new Found(new RollbackStep(source, values)));
+                found.add(new Found(new RollbackStep(source, value.text().startsWith("[") ? values : List.of()), isNewKey));
             }
         }
         return found;

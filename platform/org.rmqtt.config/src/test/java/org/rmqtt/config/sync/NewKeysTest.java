@@ -72,6 +72,18 @@ class NewKeysTest {
     }
 
     @Test
+    void theAdviceForASingleValueSpeaksOfNoList() {
+        String rule = "rmqtt.toml allow_anonymous = local";
+
+        assertThat(find(rule, "listener.defaults.allow_anonymous = true", Map.of())).isEmpty();
+        assertThat(find(rule, "listener.defaults.allow_anonymous = 'local'", Map.of()))
+                .map(NewKeys.Found::advice)
+                .singleElement()
+                .asString()
+                .contains("the value of listener.defaults.allow_anonymous; change it");
+    }
+
+    @Test
     void anOverriddenValueIsFoundInItsSource() {
         assertThat(find("rmqtt.toml node.io = epoll", "node.io = 'epoll'", Map.of("RMQTT_NODE_IO", "auto")))
                 .map(found -> found.setting().value().location())
