@@ -19,6 +19,10 @@ final class AccessReview {
     private final ClientConnection client;
     private final Authorization.Request will;
     private String letInBy;
+
+    /** The decision of the authenticators, before a CONNECT rule has made the client a superuser. */
+    private AuthDecision.Allow admission;
+
     private int usersVersion;
     private int tenantsVersion;
 
@@ -39,6 +43,7 @@ final class AccessReview {
         this.tenantsVersion = tenantsVersion;
         this.will = will;
         letInBy = login.by();
+        admission = (AuthDecision.Allow) login.decision();
         usersVersion = login.version();
         checkedAt = client.authorization().stamp();
     }
@@ -79,15 +84,18 @@ final class AccessReview {
             client.link().review();
         }
         Hooks hooks = client.context().services().hooks();
-        boolean haveUsersChanged = usersVersion != hooks.authenticators().version();
+        boolean haveUsersChanged = usersVersion != AuthenticationChain.version(hooks);
         if (client.isOpen() && haveUsersChanged) {
-            AuthenticationChain.Outcome now = new AuthenticationChain(hooks, asItConnected()).review(letInBy);
+            AuthenticationChain.Outcome now =
+                    new AuthenticationChain(hooks, asItConnected().with(admission)).review(letInBy);
             letInBy = now.by();
             usersVersion = now.version();
-            if (now.decision() instanceof AuthDecision.Deny deny) {
+            AuthDecision decision = ConnectAuthorization.review(hooks, client.client(), now.decision());
+            if (decision instanceof AuthDecision.Deny deny) {
                 client.expel(ReasonCode.NOT_AUTHORIZED, Refusal.of(deny).detail());
             } else {
-                client.becomes(client.client().with((AuthDecision.Allow) now.decision()));
+                admission = (AuthDecision.Allow) now.decision();
+                client.becomes(client.client().with((AuthDecision.Allow) decision));
             }
         }
         if (client.isOpen()

@@ -177,7 +177,9 @@ public final class NodeAccess implements AccessControl {
                 MqttVersion.V5,
                 false,
                 new ConnectionInfo(listener.name(), elsewhere, bound, null, ConnectionPolicy.DEFAULT));
-        if (new AuthenticationChain(hooks, stranger).review(null).decision() instanceof AuthDecision.Deny
+        AuthDecision login =
+                new AuthenticationChain(hooks, stranger).review(null).decision();
+        if (ConnectAuthorization.review(hooks, stranger, login) instanceof AuthDecision.Deny
                 || Authorization.stance(hooks, stranger, Authorizer.Action.PUBLISH) == Authorizer.Stance.DENIES) {
             return Optional.empty();
         }

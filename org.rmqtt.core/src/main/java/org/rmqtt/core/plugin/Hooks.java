@@ -334,6 +334,11 @@ public final class Hooks {
         return known == null ? null : known.get(known.size() - 1).guarded();
     }
 
+    /** Whether any method of enhanced authentication is available. */
+    public boolean hasEnhanced() {
+        return !methods.isEmpty();
+    }
+
     void putEnhanced(String method, String bundle, EnhancedAuthenticator service) {
         Method added = new Method(service, monitor.guard(bundle, EnhancedAuthenticator.class, service));
         methods.merge(

@@ -33,6 +33,11 @@ record StandIn(CompletableFuture<Boolean> timedOut, Authorizer predecessor)
     }
 
     @Override
+    public AuthDecision authorizeConnect(ClientInfo client) {
+        return predecessor == null ? AuthDecision.UNKNOWN : predecessor.authorizeConnect(client);
+    }
+
+    @Override
     public boolean acceptsFilter(ClientInfo client, String filter, boolean isUnsubscribe) {
         return predecessor == null || predecessor.acceptsFilter(client, filter, isUnsubscribe);
     }

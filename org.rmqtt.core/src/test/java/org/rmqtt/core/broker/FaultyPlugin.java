@@ -157,6 +157,16 @@ final class FaultyPlugin
     }
 
     @Override
+    public AuthDecision authorizeConnect(ClientInfo client) {
+        return at("Authorizer.authorizeConnect", AuthDecision.UNKNOWN);
+    }
+
+    @Override
+    public Stance stanceOnOrdinaryTopics(ClientInfo client) {
+        return at("Authorizer.stanceOnOrdinaryTopics", Stance.DECIDES);
+    }
+
+    @Override
     public Stance stanceOnOrdinaryFilters(ClientInfo client) {
         return at("Authorizer.stanceOnOrdinaryFilters", Stance.DECIDES);
     }

@@ -64,11 +64,14 @@ final class HookMatrix {
             row("Authorizer.authorize SUBSCRIBE", HookScenarios::deliver, DELIVERED, NOT_SUBSCRIBED)
                     .invalid(INVALID_VERDICTS.toArray())
                     .async(HookMatrix::laterVerdict, INVALID_VERDICTS),
+            refuses("Authorizer.authorizeConnect", HookScenarios::connect).invalid(INVALID_DECISIONS.toArray()),
             row("Authorizer.acceptsFilter", HookScenarios::deliver, DELIVERED, NOT_SUBSCRIBED),
             row("Authorizer.discardsDeniedWill", HookScenarios::connectWithDeniedWill, "SUCCESS", "NOT_AUTHORIZED"),
             harmless("Authorizer.stance", run -> run.deliver("forbidden", "forbidden"), FORBIDDEN)
                     .invalid((Object) null),
             harmless("Authorizer.stanceOnOrdinaryFilters", run -> run.deliver("forbidden", "forbidden"), FORBIDDEN)
+                    .invalid((Object) null),
+            harmless("Authorizer.stanceOnOrdinaryTopics", run -> run.deliver("forbidden", "forbidden"), FORBIDDEN)
                     .invalid((Object) null),
             row("Authorizer.readable", HookScenarios::deliver, DELIVERED, WITHHELD),
             row("Authorizer.readable test", HookScenarios::deliver, DELIVERED, WITHHELD),
