@@ -17,13 +17,12 @@ import org.rmqtt.api.security.support.Template;
  * {@code [permission, who, control, topics, { name = "…" }]}; the last three may be absent.
  *
  * @param allows whether it allows or denies
- * @param who whom it is about; null for nobody
+ * @param who whom it is about
  * @param control what it is about
  * @param topics null for every topic
  * @param name for logs, or null
- * @param flaw why it is about nobody, or null
  */
-public record Rule(boolean allows, Who who, Control control, List<Topic> topics, String name, String flaw) {
+public record Rule(boolean allows, Who who, Control control, List<Topic> topics, String name) {
     private static final Pattern PLACEHOLDERS = Pattern.compile("%[cu]|\\$\\{(?:username|clientid|attr\\.[^}]+)}");
     private static final Pattern VARIABLE = Pattern.compile("/?[+#]|" + PLACEHOLDERS);
     private static final String FORM =
@@ -113,13 +112,9 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
         List<Topic> topics = count < 4 ? null : topics(parts.get(3));
         if (!(parts.get(1) instanceof UnmodifiableConfig table)) {
             word(parts.get(1), "the client selector, unless it is a table,", "all");
-            return new Rule(allows, Who.ALL, control, topics, name, null);
+            return new Rule(allows, Who.ALL, control, topics, name);
         }
-        try {
-            return new Rule(allows, Who.of(table, allows), control, topics, name, null);
-        } catch (IllegalArgumentException e) {
-            return new Rule(allows, null, control, topics, name, e.getMessage());
-        }
+        return new Rule(allows, Who.of(table, allows), control, topics, name);
     }
 
     private static List<?> parts(String toml) {
