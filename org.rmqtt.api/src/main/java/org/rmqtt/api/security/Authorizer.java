@@ -31,6 +31,17 @@ public interface Authorizer {
     Verdict authorize(ClientInfo client, Action action, String topic, QoS qos, boolean retain);
 
     /**
+     * Checks a client after its authentication, and again when an authorizer or authenticator changes. Every authorizer is asked, also
+     * about a superuser, but not about a link that its secret has authenticated.
+     *
+     * @return a {@link AuthDecision.Deny} to refuse or disconnect the client; an {@link AuthDecision.Allow} with {@code superuser} to
+     *     make it a superuser until the next check. Any other result changes nothing
+     */
+    default AuthDecision authorizeConnect(ClientInfo client) {
+        return AuthDecision.UNKNOWN;
+    }
+
+    /**
      * Checks a filter of a SUBSCRIBE or UNSUBSCRIBE as it is written, including {@code $share}. A filter is refused unless all
      * authorizers accept it. A SUBSCRIBE must then also pass {@link #authorize}.
      */
@@ -66,6 +77,11 @@ public interface Authorizer {
      */
     default Stance stanceOnOrdinaryFilters(ClientInfo client) {
         return stance(client, Action.SUBSCRIBE);
+    }
+
+    /** As {@link #stance}, for publishing to topics that do not begin with {@code $}. */
+    default Stance stanceOnOrdinaryTopics(ClientInfo client) {
+        return stance(client, Action.PUBLISH);
     }
 
     /**

@@ -23,6 +23,8 @@ final class AuthenticationChain {
     private static final AuthDecision NOBODY_KNOWS =
             new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "no authenticator recognizes these credentials");
 
+    private static final AuthDecision UNVERIFIED = new AuthDecision.Allow(false).withUnverifiedUsername();
+
     private static final Optional<AuthDecision.Deny> UNAVAILABLE =
             Optional.of((AuthDecision.Deny) AuthDecision.UNAVAILABLE);
 
@@ -38,7 +40,7 @@ final class AuthenticationChain {
      *
      * @param decision Allow or Deny
      * @param by the bundle that has decided; null if the listener has
-     * @param version that of the authenticators who were asked
+     * @param version the {@linkplain #version(Hooks) version} of the plug-ins when they were asked
      * @param isFallback whether the decision holds only because no authenticator knows the client
      */
     record Outcome(AuthDecision decision, String by, int version, boolean isFallback) {
@@ -50,8 +52,13 @@ final class AuthenticationChain {
     AuthenticationChain(Hooks hooks, ClientInfo client) {
         this.hooks = hooks;
         this.client = client;
-        this.version = hooks.authenticators().version();
+        this.version = version(hooks);
         this.authenticators = hooks.authenticators().all();
+    }
+
+    /** Changes whenever a connected client may have to be disconnected. */
+    static int version(Hooks hooks) {
+        return hooks.authenticators().version() + hooks.authorizers().version();
     }
 
     /** The client id that the authenticators give a client; empty if one of them refuses it. */
@@ -135,7 +142,7 @@ final class AuthenticationChain {
                     Outcome outcome = take(decision, asked.name());
                     if (outcome != null) {
                         then.accept(outcome);
-                    } else if (version == hooks.authenticators().version()) {
+                    } else if (authenticators == hooks.authenticators().all()) {
                         authenticate(password, loop, caller, then);
                     } else {
                         new AuthenticationChain(hooks, client).authenticate(password, loop, caller, then);
@@ -186,7 +193,9 @@ final class AuthenticationChain {
             return new Outcome(decision, by, version);
         }
         boolean counts = unknown.otherwise() instanceof AuthDecision.Deny
-                || unknown.otherwise() instanceof AuthDecision.Allow && authenticators.length == 1;
+                || unknown.otherwise() instanceof AuthDecision.Allow
+                        && authenticators.length == 1
+                        && !hooks.hasEnhanced();
         if (otherwise == null && counts) {
             otherwise = new Outcome(unknown.otherwise(), by, version, true);
         }
@@ -194,8 +203,10 @@ final class AuthenticationChain {
     }
 
     private Outcome nobodyKnows() {
-        return otherwise != null
-                ? otherwise
-                : new Outcome(allowsAnonymous() ? AuthDecision.ALLOW : NOBODY_KNOWS, null, version, true);
+        if (otherwise != null) {
+            return otherwise;
+        }
+        AuthDecision anonymous = client.claimsName() ? UNVERIFIED : AuthDecision.ALLOW;
+        return new Outcome(allowsAnonymous() ? anonymous : NOBODY_KNOWS, null, version, true);
     }
 }

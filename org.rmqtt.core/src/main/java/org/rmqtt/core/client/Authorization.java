@@ -53,6 +53,7 @@ final class Authorization {
     private int version;
     private int stamp;
     private boolean publishesFreely;
+    private boolean publishesOrdinaryTopicsFreely;
     private boolean subscribesFreely;
     private boolean isClosed;
     private ThrottleReporter throttled = ThrottleReporter.NONE;
@@ -107,6 +108,10 @@ final class Authorization {
         stamp++;
         onOrdinaryFilters = null;
         publishesFreely = stance(hooks, client, Authorizer.Action.PUBLISH) == Authorizer.Stance.ALLOWS;
+        // an address can name a topic that begins with $
+        publishesOrdinaryTopicsFreely = combined(hooks, client, authorizer -> authorizer.stanceOnOrdinaryTopics(client))
+                        == Authorizer.Stance.ALLOWS
+                && addressings.isEmpty();
         subscribesFreely = stance(hooks, client, Authorizer.Action.SUBSCRIBE) == Authorizer.Stance.ALLOWS;
         if (kept != null) {
             kept.clear();
@@ -239,6 +244,9 @@ final class Authorization {
         }
         if (isOpen(Authorizer.Action.PUBLISH)) {
             return !isReserved(message.topic());
+        }
+        if (publishesOrdinaryTopicsFreely && !message.topic().startsWith("$")) {
+            return true;
         }
         Permission known = kept == null
                 ? null

@@ -122,7 +122,8 @@ final class ConnectFlow {
                 false,
                 connection.info(),
                 Grant.NONE,
-                PasswordDigest.of(first.password()));
+                PasswordDigest.of(first.password()),
+                connection.info().policy().access().certificateName() != ConnectionPolicy.CertificateName.NONE);
         Optional<String> given = connection.info().isInner()
                 ? Optional.of(clientId)
                 : AuthenticationChain.clientId(
@@ -246,7 +247,10 @@ final class ConnectFlow {
 
     private void authenticated(AuthenticationChain.Outcome login) {
         if (login.decision() instanceof AuthDecision.Deny deny) {
-            refuse(Refusal.of(deny), LoginFailure.explain(login, deny, info.username(), connect.password() != null));
+            refuse(
+                    Refusal.of(deny),
+                    LoginFailure.explain(login, deny, info.username(), connect.password() != null),
+                    LoginFailure.advice(login, info));
             return;
         }
         slot.onAuthenticated();
@@ -259,13 +263,14 @@ final class ConnectFlow {
         if (closed) {
             return;
         }
-        info = info.with((AuthDecision.Allow) login.decision());
+        AuthDecision.Allow admission = (AuthDecision.Allow) login.decision();
+        info = info.with(admission);
         if (info.grant().endMillis() <= client.context().env().systemMillis()) {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }
         int tenantsVersion = services().hooks().tenantResolvers().version();
-        if (!resolveTenant(login) || !applyLimits()) {
+        if (!authorizeConnect(login, admission) || !applyLimits()) {
             return;
         }
         if (linkLogin != null) {
@@ -306,6 +311,27 @@ final class ConnectFlow {
         if (permission != null) {
             willAuthorized(permission);
         }
+    }
+
+    /** Applies the CONNECT rules and resolves the tenant; false if the client has been refused. */
+    private boolean authorizeConnect(AuthenticationChain.Outcome login, AuthDecision.Allow admission) {
+        // a superuser needs no tenant, but a rule may also depend on the tenant
+        AuthDecision decision = ConnectAuthorization.decide(services().hooks(), info, admission);
+        if (decision instanceof AuthDecision.Allow allow) {
+            info = info.with(allow);
+        }
+        if (!resolveTenant(login)) {
+            return false;
+        }
+        if (client.membership() != null) {
+            decision = ConnectAuthorization.decide(services().hooks(), info, admission);
+        }
+        if (decision instanceof AuthDecision.Deny deny) {
+            refuse(Refusal.of(deny));
+            return false;
+        }
+        info = info.with((AuthDecision.Allow) decision);
+        return true;
     }
 
     /** Mounts the client id if the client has a tenant; false if the client has been refused. */
@@ -707,11 +733,11 @@ final class ConnectFlow {
     }
 
     void refuse(Refusal refusal) {
-        refuse(refusal, refusal.detail());
+        refuse(refusal, refusal.detail(), "");
     }
 
-    /** The explanation is for the operator. The client must not learn, for example, which user names exist. */
-    private void refuse(Refusal refusal, String explanation) {
+    /** The explanation and the advice are for the operator. The client must not learn, for example, which user names exist. */
+    private void refuse(Refusal refusal, String explanation, String advice) {
         connection.refused(explanation);
         client.refused();
         count(refusal.reason());
@@ -730,11 +756,12 @@ final class ConnectFlow {
         LOG.atInfo()
                 .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
                 .log(
-                        "Client {} at {} was refused: {} ({})",
+                        "Client {} at {} was refused: {} ({}){}",
                         info.clientId(),
                         client.remote(),
                         refusal.detail(),
-                        refusal.reason());
+                        refusal.reason(),
+                        advice);
         settle(Counter.CONNACK);
         client.context().clientEvents().refused(info, connect, refusal.reason(), refusal.detail());
         if (!closed) {

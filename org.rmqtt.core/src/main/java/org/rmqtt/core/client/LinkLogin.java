@@ -44,7 +44,8 @@ final class LinkLogin {
                 false,
                 connection.withPolicy(forLink(connection.policy())),
                 Grant.NONE,
-                hasUser ? claimed.password() : PasswordDigest.NONE);
+                hasUser ? claimed.password() : PasswordDigest.NONE,
+                claimed.isUsernameVerified());
     }
 
     /**
@@ -113,8 +114,7 @@ final class LinkLogin {
     /** Null unless the link's secret has authenticated it. The secret gives nothing that a user can have. */
     AuthenticationChain.@Nullable Outcome bySecret() {
         return gate != null && secret instanceof AuthDecision.Allow
-                ? new AuthenticationChain.Outcome(
-                        AuthDecision.ALLOW, gate.name(), hooks.authenticators().version())
+                ? new AuthenticationChain.Outcome(AuthDecision.ALLOW, gate.name(), AuthenticationChain.version(hooks))
                 : null;
     }
 
