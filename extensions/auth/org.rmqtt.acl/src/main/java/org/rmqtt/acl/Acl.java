@@ -33,9 +33,16 @@ import org.rmqtt.api.security.support.SecurityServices;
 public final class Acl implements Authenticator, Authorizer, AlarmSource {
     static final String PID = "org.rmqtt.acl";
 
-    /** RMQTT's, where a file has none. */
+    /** The rules that apply if no file has any. */
     static final List<String> DEFAULT_RULES =
             List.of(AclConfig.class.getAnnotation(MoreKeys.class).ruleLists()[0].builtIn());
+
+    /** The previous release would report a marker beside these, its built-in rules, as a loss of the rules. */
+    private static final List<String> PREVIOUS_DEFAULT_RULES = List.of(
+            "[\"allow\", { user = \"dashboard\" }, \"subscribe\", [\"$SYS/#\"]]",
+            "[\"allow\", { ipaddr = \"127.0.0.1\" }, \"pubsub\", [\"$SYS/#\", \"#\"]]",
+            "[\"deny\", \"all\", \"subscribe\", [\"$SYS/#\", { eq = \"#\" }]]",
+            "[\"allow\", \"all\"]");
 
     private final SecurityServices services;
 
@@ -59,7 +66,7 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
             List<String> texts = properties.containsKey("rules") ? List.of(config.rules()) : DEFAULT_RULES;
             rules = new RuleBook(texts, config.disconnect__if__pub__rejected());
             // the configuration passes the built-in rules if its files have none
-            marker.configure(!texts.equals(DEFAULT_RULES));
+            marker.configure(!texts.equals(DEFAULT_RULES) && !texts.equals(PREVIOUS_DEFAULT_RULES));
             return config.priority();
         });
     }
@@ -81,12 +88,17 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
 
     @Override
     public CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password) {
-        return CompletableFuture.completedFuture(rules == null ? AuthDecision.UNAVAILABLE : rules.connect(client));
+        return CompletableFuture.completedFuture(rules == null ? AuthDecision.UNAVAILABLE : rules.authenticate(client));
     }
 
     @Override
     public AuthDecision review(ClientInfo client, boolean letIn) {
-        return rules == null ? Authenticator.super.review(client, letIn) : rules.connect(client);
+        return rules == null ? Authenticator.super.review(client, letIn) : rules.authenticate(client);
+    }
+
+    @Override
+    public AuthDecision authorizeConnect(ClientInfo client) {
+        return rules == null ? AuthDecision.UNAVAILABLE : rules.authorizeConnect(client);
     }
 
     @Override
@@ -99,6 +111,11 @@ public final class Acl implements Authenticator, Authorizer, AlarmSource {
     @Override
     public Stance stance(ClientInfo client, Action action) {
         return rules == null ? Stance.DECIDES : rules.stance(client, action);
+    }
+
+    @Override
+    public Stance stanceOnOrdinaryTopics(ClientInfo client) {
+        return rules != null && rules.allowsOrdinaryTopics(client) ? Stance.ALLOWS : Stance.DECIDES;
     }
 
     @Override

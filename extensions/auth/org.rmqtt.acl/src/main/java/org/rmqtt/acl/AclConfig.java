@@ -14,9 +14,9 @@ import org.rmqtt.api.config.Takes;
                         name = "rules",
                         expected = "a list of lists, such as [[\"allow\", \"all\"]]",
                         builtIn = {
-                            "[\"allow\", { user = \"dashboard\" }, \"subscribe\", [\"$SYS/#\"]]",
-                            "[\"allow\", { ipaddr = \"127.0.0.1\" }, \"pubsub\", [\"$SYS/#\", \"#\"]]",
-                            "[\"deny\", \"all\", \"subscribe\", [\"$SYS/#\", { eq = \"#\" }]]",
+                            "[\"allow\", { ipaddr = \"127.0.0.1\" }, \"subscribe\", [\"$SYS/#\", \"#\"]]",
+                            "[\"allow\", \"all\", \"publish\", [\"$SYS/broker/connection/+/state\"]]",
+                            "[\"deny\", \"all\", \"pubsub\", [\"$SYS/#\", { eq = \"#\" }]]",
                             "[\"allow\", \"all\"]"
                         },
                         risk = "allow nearly everything"))

@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.rmqtt.acl.rule.Names;
 import org.rmqtt.acl.rule.Rule;
 import org.rmqtt.acl.rule.Who;
 import org.rmqtt.api.mqtt.QoS;
@@ -24,17 +27,32 @@ final class RuleBook {
     private static final AuthDecision NO_RULE =
             new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "no rule of rmqtt-acl allows the connection");
 
+    private static final AuthDecision WRONG_PASSWORD =
+            new AuthDecision.Unknown(new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, null));
+
+    private static final AuthDecision SUPERUSER = new AuthDecision.Allow(true);
+
     private static final Comparator<Entry> IN_ORDER = Comparator.comparingInt(Entry::number);
 
     private final List<Entry> general = new ArrayList<>();
     private final Beginnings<Entry> generalByTopic = new Beginnings<>();
     private final Map<String, List<Entry>> byUser = new HashMap<>();
     private final Map<String, List<Entry>> byClientId = new HashMap<>();
+    private final Set<String> usersWithPassword = new HashSet<>();
+    private final List<Names> patternsWithPassword = new ArrayList<>();
     private final Verdict.Known otherwise;
 
     private record Entry(int number, Rule rule, Verdict.Known verdict) {
         TopicRule about(String filter, boolean literal) {
             return new TopicRule(verdict, rule.control().actions(), filter, literal, TopicRule.ANY_QOS, null);
+        }
+
+        boolean coversConnect() {
+            return rule.control() == Rule.Control.CONNECT || rule.control() == Rule.Control.ALL;
+        }
+
+        AuthDecision denial() {
+            return new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, verdict.reason());
         }
     }
 
@@ -52,15 +70,17 @@ final class RuleBook {
 
     private void add(int number, Rule rule, boolean disconnect) {
         Who who = rule.who();
-        if (who == null) {
-            return;
-        }
         String name = "rule " + number + " of rmqtt-acl" + (rule.name() == null ? "" : " (" + rule.name() + ")");
         Entry entry = new Entry(number, rule, new Verdict.Known(rule.allows(), name, disconnect, Verdict.UNTIL_CHANGE));
-        if (who.clientId() != null) {
-            byClientId.computeIfAbsent(who.clientId(), any -> new ArrayList<>()).add(entry);
-        } else if (who.user() != null) {
-            byUser.computeIfAbsent(who.user(), any -> new ArrayList<>()).add(entry);
+        if (who.password() != null && who.user().isExact()) {
+            usersWithPassword.addAll(who.user().exact());
+        } else if (who.password() != null) {
+            patternsWithPassword.add(who.user());
+        }
+        if (who.clientId() != null && who.clientId().isExact()) {
+            index(byClientId, who.clientId(), entry);
+        } else if (who.user() != null && who.user().isExact()) {
+            index(byUser, who.user(), entry);
         } else {
             general.add(entry);
             if (rule.topics() == null) {
@@ -71,6 +91,12 @@ final class RuleBook {
                         .distinct()
                         .forEach(beginning -> generalByTopic.add(beginning, entry));
             }
+        }
+    }
+
+    private static void index(Map<String, List<Entry>> index, Names names, Entry entry) {
+        for (String name : names.exact()) {
+            index.computeIfAbsent(name, any -> new ArrayList<>()).add(entry);
         }
     }
 
@@ -102,34 +128,64 @@ final class RuleBook {
         return all;
     }
 
-    /** RMQTT does not ask about anonymous clients where they are allowed: only a rule that can mean nothing else keeps them out. */
-    AuthDecision connect(ClientInfo client) {
-        boolean isGuest = client.username() == null
-                && client.connection().policy().access().allowAnonymous();
+    /** Decides about a client that no earlier authenticator knows. {@link #authorizeConnect} may still refuse it. */
+    AuthDecision authenticate(ClientInfo client) {
+        List<Entry> entries = candidates(client);
+        String name = client.username();
+        boolean hasPassword = usersWithPassword.contains(name)
+                || patternsWithPassword.stream().anyMatch(users -> users.matches(name));
+        if (hasPassword
+                && entries.stream()
+                        .map(entry -> entry.rule.who())
+                        .noneMatch(who -> who.password() != null && who.matches(client, true))) {
+            return WRONG_PASSWORD;
+        }
+        for (Entry entry : entries) {
+            Rule rule = entry.rule;
+            if (entry.coversConnect() && rule.who().matchesClaim(client, rule.allows())) {
+                if (rule.allows()) {
+                    return hasPassword ? AuthDecision.ALLOW : admitWithoutPassword(rule, client);
+                }
+                return name == null ? AuthDecision.UNKNOWN : entry.denial();
+            }
+        }
+        return name == null ? AuthDecision.UNKNOWN : NO_RULE;
+    }
+
+    /** An admission inside an {@link AuthDecision.Unknown} counts only if no other authenticator runs. */
+    private static AuthDecision admitWithoutPassword(Rule rule, ClientInfo client) {
+        boolean isExplicit = rule.control() == Rule.Control.CONNECT;
+        boolean namesUser = rule.who().user() != null;
+        boolean isCertified = client.username() != null && !client.claimsName();
+        if (isCertified || isExplicit && namesUser) {
+            return new AuthDecision.Unknown(AuthDecision.ALLOW);
+        }
+        if (namesUser
+                || rule.who() == Who.ALL
+                || client.connection().policy().access().allowAnonymous()) {
+            return AuthDecision.UNKNOWN;
+        }
+        AuthDecision unverified = new AuthDecision.Allow(false).withUnverifiedUsername();
+        return isExplicit && client.username() == null ? unverified : new AuthDecision.Unknown(unverified);
+    }
+
+    /** Decides about an admitted client. The closing {@code ["deny", "all"]} of a list and a denial of topics refuse nobody. */
+    AuthDecision authorizeConnect(ClientInfo client) {
+        boolean isFirstMatch = true;
         for (Entry entry : candidates(client)) {
             Rule rule = entry.rule;
-            boolean isExpress = rule.control() == Rule.Control.CONNECT;
-            if (!isExpress && rule.control() != Rule.Control.ALL || !rule.who().is(client)) {
+            if (!entry.coversConnect() || !rule.who().matches(client, rule.allows())) {
                 continue;
             }
             if (rule.allows()) {
-                return isGuest ? AuthDecision.UNKNOWN : allowed(rule.who(), isExpress, client);
+                return isFirstMatch && rule.who().superuser() ? SUPERUSER : AuthDecision.UNKNOWN;
             }
-            if (!isGuest || isExpress || rule.who() != Who.ALL && rule.topics() == null) {
-                return new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, entry.verdict.reason());
+            if (rule.control() == Rule.Control.CONNECT || rule.who() != Who.ALL && rule.topics() == null) {
+                return entry.denial();
             }
+            isFirstMatch = false;
         }
-        return isGuest ? AuthDecision.UNKNOWN : NO_RULE;
-    }
-
-    /** A rule that hands out rights is no way past the plug-ins that check credentials. */
-    private static AuthDecision allowed(Who who, boolean isExpress, ClientInfo client) {
-        AuthDecision allow = new AuthDecision.Allow(who.superuser());
-        if (who.password() != null || isExpress && who != Who.ALL) {
-            return allow;
-        }
-        boolean isCertified = client.username() != null && !client.claimsName();
-        return who != Who.ALL || isCertified ? new AuthDecision.Unknown(allow) : AuthDecision.UNKNOWN;
+        return AuthDecision.UNKNOWN;
     }
 
     Verdict.Known authorize(ClientInfo client, Authorizer.Action action, String topic) {
@@ -180,9 +236,18 @@ final class RuleBook {
 
     /** See {@link Authorizer#stanceOnOrdinaryFilters}; false is always safe. */
     boolean allowsOrdinaryFilters(ClientInfo client) {
+        return allowsOrdinary(client, Authorizer.Action.SUBSCRIBE);
+    }
+
+    /** See {@link Authorizer#stanceOnOrdinaryTopics}; false is always safe. */
+    boolean allowsOrdinaryTopics(ClientInfo client) {
+        return allowsOrdinary(client, Authorizer.Action.PUBLISH);
+    }
+
+    private boolean allowsOrdinary(ClientInfo client, Authorizer.Action action) {
         for (Entry entry : candidates(client)) {
             Rule rule = entry.rule;
-            if (!isAbout(rule, client, Authorizer.Action.SUBSCRIBE)) {
+            if (!isAbout(rule, client, action)) {
                 continue;
             }
             if (rule.topics() == null || rule.allowsHash()) {
@@ -196,6 +261,6 @@ final class RuleBook {
     }
 
     private static boolean isAbout(Rule rule, ClientInfo client, Authorizer.Action action) {
-        return rule.control().actions().contains(action) && rule.who().is(client);
+        return rule.control().actions().contains(action) && rule.who().matches(client, rule.allows());
     }
 }

@@ -7,22 +7,17 @@ import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 
-/** Finds rules that cannot be parsed or that match no client. */
+/** Finds rules that cannot be parsed. */
 final class RuleCheck implements SettingsCheck {
     @Override
     public List<Finding> check(Table settings) {
         List<String> rules = settings.texts("rules");
         List<Finding> findings = new ArrayList<>();
         for (int i = 0; i < rules.size(); i++) {
-            String path = "rules." + i;
             try {
-                String flaw = Rule.parse(rules.get(i)).flaw();
-                if (flaw != null) {
-                    findings.add(
-                            new Finding(path, Finding.Kind.FLAW, "rule " + (i + 1) + " matches no client: " + flaw));
-                }
+                Rule.parse(rules.get(i));
             } catch (IllegalArgumentException e) {
-                findings.add(Finding.invalid(path, "rule " + (i + 1) + ": " + e.getMessage()));
+                findings.add(Finding.invalid("rules." + i, "rule " + (i + 1) + ": " + e.getMessage()));
             }
         }
         return findings;

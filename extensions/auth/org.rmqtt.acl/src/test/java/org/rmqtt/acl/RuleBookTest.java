@@ -50,17 +50,17 @@ class RuleBookTest {
         "ada,10.0.0.1,#,false",
         "ada,10.0.0.1,+/#,false",
         "ada,10.0.0.1,$SYS/+/1,false",
-        "dashboard,10.0.0.1,$SYS/#,true",
+        "dashboard,10.0.0.1,$SYS/#,false",
         "ada,127.0.0.1,#,true",
         "ada,::1,$SYS/#,true"
     })
-    void theDefaultsAreThoseOfRmqtt(String user, String address, String filter, boolean allowed) {
+    void byDefaultOnlyLocalClientsReadEverything(String user, String address, String filter, boolean allowed) {
         RuleBook book = new RuleBook(Acl.DEFAULT_RULES, true);
         ClientInfo client = client("c", user, address);
         assertThat(book.authorize(client, Authorizer.Action.SUBSCRIBE, filter).allowed())
                 .isEqualTo(allowed);
         assertThat(book.allowsOrdinaryFilters(client)).isTrue();
-        assertThat(book.stance(client, Authorizer.Action.PUBLISH)).isEqualTo(Authorizer.Stance.ALLOWS);
+        assertThat(book.allowsOrdinaryTopics(client)).isTrue();
     }
 
     @ParameterizedTest
@@ -172,31 +172,6 @@ class RuleBookTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{}",
-                "{usr = 'ada'}",
-                "{clientid = 5}",
-                "{protocol = '5'}",
-                "{superuser = true}",
-                "{ipaddr = 'localhost'}",
-                "{user = 'ada', password = 123}"
-            })
-    void aWrongTableMatchesNobody(String table) {
-        String rule = "['allow', " + table + "]";
-        assertThat(Rule.parse(rule).flaw()).isNotEmpty();
-        assertThat(book(rule).connect(client("5", "ada", "127.0.0.1"))).isInstanceOf(AuthDecision.Deny.class);
-    }
-
-    @Test
-    void anonymousClientsAreKeptOutOnlyOnPurpose() {
-        ClientInfo guest = client("c", null, "10.0.0.1");
-        assertThat(book("['deny', 'all']").connect(guest)).isEqualTo(AuthDecision.UNKNOWN);
-        assertThat(book("['deny', 'all', 'connect']").connect(guest)).isInstanceOf(AuthDecision.Deny.class);
-        assertThat(book("['deny', {ipaddr = '10.0.0.0/8'}]").connect(guest)).isInstanceOf(AuthDecision.Deny.class);
-    }
-
     private static ClientInfo withClaims(Map<String, Object> claims) {
         return client("c", "ada", "::2")
                 .with(new AuthDecision.Allow(
@@ -215,8 +190,7 @@ class RuleBookTest {
                 "attr.scope = 'mqtt'|false",
                 "attr.level = 3, attr.verified = true|true",
                 "attr.level = 3, attr.verified = false|false",
-                "attr.absent = ''|false",
-                "attr = 'admin'|false"
+                "attr.absent = ''|false"
             })
     void rulesMatchClaimsAsProvidersIssueThem(String who, boolean isAllowed) {
         ClientInfo client = withClaims(Map.of(
@@ -264,5 +238,9 @@ class RuleBookTest {
     void ordinaryFiltersAreCheckedIfARuleMayDenyOne(String topic) {
         RuleBook book = book("['deny', 'all', 'subscribe', ['$SYS/#', " + topic + "]]", "['allow', 'all']");
         assertThat(book.allowsOrdinaryFilters(client("c", "ada", "::2"))).isFalse();
+        assertThat(book.allowsOrdinaryTopics(client("c", "ada", "::2"))).isTrue();
+        RuleBook forPublishers = book("['deny', 'all', 'publish', ['$SYS/#', " + topic + "]]", "['allow', 'all']");
+        assertThat(forPublishers.allowsOrdinaryTopics(client("c", "ada", "::2")))
+                .isFalse();
     }
 }

@@ -113,6 +113,21 @@ class AclIT {
     }
 
     @Test
+    void aClaimedNameGetsNoRightsAndNobodyForgesSystemTopics() throws Exception {
+        rules(
+                "['allow', {user = 'ada', password = 'pw'}, 'connect'], ['allow', {user = {re = '^(ada|bob)$'}}, 'subscribe', ['own']],"
+                        + "['deny', 'all', 'subscribe', ['own']], ['deny', 'all', 'publish', ['$SYS/#']]");
+        try (Peer ada = connect(broker, "verified", "ada", "pw");
+                Peer bob = connect(broker, "claimed", "bob", "pw")) {
+            assertThat(List.of(ada.subscribe("own", 1), bob.subscribe("own", 1)))
+                    .containsExactly(1, NOT_AUTHORIZED);
+            assertThat(List.of(ada.publish("ordinary", 1, ""), ada.publish("$SYS/forged", 1, "")))
+                    .containsExactly(NOBODY_SUBSCRIBES, NOT_AUTHORIZED);
+        }
+        assertThat(code(broker, "ada", "wrong")).isEqualTo(NOT_AUTHORIZED);
+    }
+
+    @Test
     void whoTakesUpASessionGetsOnlyWhatItMayRead() throws Exception {
         rules("['deny', {user = 'eve'}, 'subscribe', ['mail/ada']]");
         try (Peer writer = connect(broker, "postman", null, null)) {
@@ -151,9 +166,9 @@ class AclIT {
 
     @Test
     void mistakesAreSaidWithTheirLine() throws Exception {
-        rules("['allow', {usr = 'ada'}],\n['deny', {user = 'ada'}]");
-        broker.awaitLine(line -> line.contains("ERROR")
-                && line.contains("rmqtt-acl.toml:4: rule 1 matches no client: unknown key usr; expected one of"));
+        rules("['deny', {user = 'ada'}]");
+        broker.plugin("rmqtt-acl", "rules = [\n['deny', {usr = 'ada'}],\n['allow', 'all']]\n");
+        broker.awaitLine(line -> line.contains("rmqtt-acl.toml:2: rule 1: unknown key usr; expected one of"));
         assertThat(code(broker, "ada", "")).isEqualTo(NOT_AUTHORIZED);
         broker.plugin("rmqtt-acl", "rules = [\n['allow', 'all'],\n\n['deny', 'all', 'publish', ['a/#/b']]]\n");
         broker.awaitLine(line -> line.contains("rmqtt-acl.toml:4: rule 2: 'a/#/b' is not a valid topic filter"));

@@ -16,6 +16,7 @@ import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Await;
 
 /** {@code rmqtt-auth-file} with files that the programs of others have written. */
 @Tag("long")
@@ -52,6 +53,8 @@ class AuthFileIT {
             assertThat(broker.output())
                     .contains("passwd:8: invalid line ignored")
                     .doesNotContain("ss w");
+
+            connectRulesApplyToItsUsers(broker, secret);
 
             try (Peer removed = connect(broker, "a", "B", secret);
                     Peer changed = connect(broker, "b", "m", secret);
@@ -105,5 +108,25 @@ class AuthFileIT {
     private static void assertNotPersisted(Api.Answer answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         assertThat(answer.text()).contains("\"node_id\":1,\"error\"", "in effect", "persisted");
+    }
+
+    private static void connectRulesApplyToItsUsers(BrokerProcess broker, String secret) throws Exception {
+        String rules = "disconnect_if_pub_rejected = false\nrules = [%s, ['deny', 'all']]";
+        broker.secure(
+                "rmqtt-acl",
+                rules.formatted(
+                        "['allow', {user = 's', superuser = true}, 'connect'], ['allow', {ipaddr = '127.0.0.0/8'}, 'connect']"));
+        assertThat(List.of(code(broker, "stranger", secret), code(broker, "s", "wrong")))
+                .containsOnly(BAD_CREDENTIALS);
+        broker.awaitLine(line -> line.contains("was refused") && line.contains("rmqttd user add NAME"));
+        try (Peer root = connect(broker, "root", "s", secret);
+                Peer user = connect(broker, "user", "m", secret)) {
+            assertThat(List.of(root.subscribe("t", 1), user.subscribe("t", 1))).containsExactly(1, NOT_AUTHORIZED);
+            broker.secure("rmqtt-acl", rules.formatted("['deny', {user = {prefix = 'm'}}, 'connect']"));
+            assertThat(user.closedWith()).isEqualTo(NOT_AUTHORIZED);
+            assertThat(code(broker, "m", secret)).isEqualTo(NOT_AUTHORIZED);
+            Await.until("the user is no superuser", () -> root.publish("other", 1, "") == NOT_AUTHORIZED);
+        }
+        broker.secure("rmqtt-acl", "rules = [['allow', 'all']]");
     }
 }

@@ -18,16 +18,16 @@ import org.rmqtt.api.security.PasswordDigest;
  * @param user the user name
  * @param password the password
  * @param clientId the Client Identifier
- * @param network where the client is
+ * @param networks the client is in one of them
  * @param protocol 3, 4 or 5
- * @param superuser whether who is let in by the rule may do everything
+ * @param superuser whether the rule makes the user a superuser
  * @param attributes for each of these attributes, the client has one of the values
  */
 public record Who(
-        String user,
+        Names user,
         PasswordDigest password,
-        String clientId,
-        Network network,
+        Names clientId,
+        List<Network> networks,
         Integer protocol,
         boolean superuser,
         Map<String, List<String>> attributes) {
@@ -48,9 +48,8 @@ public record Who(
         if (table.isEmpty()) {
             throw new IllegalArgumentException("the client selector is empty; use \"all\" to match every client");
         }
-        String user = text(table, "user");
+        Names user = names(table, "user");
         String password = text(table, "password");
-        String address = text(table, "ipaddr");
         Object protocol = table.get("protocol");
         Object superuser = table.get("superuser");
         if (protocol != null && !List.of(3, 4, 5).contains(protocol)) {
@@ -65,11 +64,23 @@ public record Who(
         return new Who(
                 user,
                 allows && password != null ? PasswordDigest.of(password.getBytes(UTF_8)) : null,
-                text(table, "clientid"),
-                address == null ? null : Network.parse(address),
+                names(table, "clientid"),
+                table.contains("ipaddr") ? networks(table.get("ipaddr")) : null,
                 (Integer) protocol,
                 Boolean.TRUE.equals(superuser),
                 table.contains("attr") ? attributes(table.get("attr"), "") : Map.of());
+    }
+
+    private static Names names(UnmodifiableConfig table, String key) {
+        return table.contains(key) ? Names.parse(key, table.get(key)) : null;
+    }
+
+    private static List<Network> networks(Object value) {
+        List<?> items = value instanceof List<?> list ? list : List.of(value);
+        if (items.isEmpty() || !items.stream().allMatch(String.class::isInstance)) {
+            throw new IllegalArgumentException("ipaddr must be a quoted address or network, or a list of them");
+        }
+        return items.stream().map(item -> Network.parse((String) item)).toList();
     }
 
     private static Map<String, List<String>> attributes(Object value, String path) {
@@ -100,14 +111,38 @@ public record Who(
         return (String) value;
     }
 
-    /** Whether a client is meant. */
-    public boolean is(ClientInfo client) {
-        return (user == null || user.equals(client.username()))
-                && (clientId == null || clientId.equals(client.clientId()))
+    /**
+     * Whether a rule applies to a client. An allow rule needs a verified user name, unless it checks the password itself. A deny rule
+     * also applies to a claimed one.
+     */
+    public boolean matches(ClientInfo client, boolean allows) {
+        return (!allows || user == null || password != null || client.verifiedUsername() != null)
+                && matchesClaim(client, allows);
+    }
+
+    /** As {@link #matches}, whether or not the user name is verified. */
+    public boolean matchesClaim(ClientInfo client, boolean allows) {
+        return (user == null || user.matches(client.username()))
+                && (clientId == null || clientId.matches(client.clientId()))
                 && (protocol == null || protocol == client.version().level())
-                && (network == null || network.contains(client.address()))
+                && (networks == null || hasAddress(client, allows))
                 && (password == null || password.isSame(client.password()))
                 && (attributes.isEmpty() || hasAttributes(client.grant()));
+    }
+
+    /** The loopback address of a proxy or browser grants nothing to the client behind it. */
+    private boolean hasAddress(ClientInfo client, boolean allows) {
+        if (allows
+                && client.address().isLoopbackAddress()
+                && !client.connection().isLocal()) {
+            return false;
+        }
+        for (int i = 0; i < networks.size(); i++) {
+            if (networks.get(i).contains(client.address())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasAttributes(Grant grant) {
