@@ -114,7 +114,7 @@ final class TenantPolicy {
     }
 
     /** All sources that name a tenant must agree, so that no source can override another one. */
-    TenantDecision resolve(ClientInfo client, boolean isAuthenticated) {
+    TenantDecision resolve(ClientInfo client) {
         Set<String> names = new HashSet<>();
         String ofListener = byListener.get(client.connection().listener());
         if (ofListener != null) {
@@ -127,7 +127,7 @@ final class TenantPolicy {
             names.addAll(Subjects.values(client.connection().certificate().subjectDn(), certificateField));
         }
         String ofUser = suffixOf(client.username());
-        if (ofUser != null && isVerified(client, isAuthenticated)) {
+        if (ofUser != null && client.verifiedUsername() != null) {
             names.add(ofUser);
         } else if (ofUser != null && !names.contains(ofUser)) {
             return refusal("the user name names a tenant, but is not authenticated");
@@ -143,12 +143,6 @@ final class TenantPolicy {
     private String suffixOf(String username) {
         int start = username == null || separator.isEmpty() ? -1 : username.lastIndexOf(separator);
         return start < 0 ? null : username.substring(start + separator.length());
-    }
-
-    /** A token vouches for its subject, not for whatever user name is sent with it. */
-    private static boolean isVerified(ClientInfo client, boolean isAuthenticated) {
-        String subject = client.grant().attributes().getOrDefault("sub", client.username());
-        return !client.claimsName() || isAuthenticated && subject.equals(client.username());
     }
 
     private TenantDecision member(String name) {

@@ -56,7 +56,7 @@ public final class Tenants implements TenantResolver {
     @Override
     public TenantDecision resolve(ClientInfo client, boolean isAuthenticated) {
         TenantPolicy current = policy;
-        return current == null ? TenantDecision.UNAVAILABLE : current.resolve(client, isAuthenticated);
+        return current == null ? TenantDecision.UNAVAILABLE : current.resolve(client);
     }
 
     @Override

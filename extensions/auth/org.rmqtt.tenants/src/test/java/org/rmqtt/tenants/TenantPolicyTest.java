@@ -51,7 +51,7 @@ class TenantPolicyTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            # listener | user name | authenticated | subject | claim | tenant or refusal
+            # listener | user name | verified | subject | claim | tenant or refusal
             tcp.acme  |            | false |                 |            | acme
             tcp.other | a@b@acme   | true  |                 |            | acme
             tcp.other |            | false | CN=d,O=acme     |            | acme
@@ -63,18 +63,20 @@ class TenantPolicyTest {
             tcp.other | ada        | true  |                 |            | the client has no tenant
             tcp.other |            | false | CN=d\\,O=acme    |            | the client has no tenant
             tcp.other | ada@acme   | false |                 |            | the user name names a tenant, but is not authenticated
-            tcp.other | ada@acme   | true  |                 | sub=eve    | the user name names a tenant, but is not authenticated
+            tcp.other | ada@acme   | true  |                 | sub=42     | acme
             tcp.acme  | ada        | true  |                 | tenant=b   | the client has more than one tenant
             tcp.other |            | false | O=acme,O=b      |            | the client has more than one tenant
             tcp.other | ada        | true  |                 | tenant=a/b | the name of the client's tenant is invalid
             tcp.other | ada@       | true  |                 |            | the name of the client's tenant is invalid
             """)
     void allSourcesMustAgreeAndBeVerified(
-            String listener, String user, boolean isAuthenticated, String subject, String claim, String expected) {
+            String listener, String user, boolean isVerified, String subject, String claim, String expected) {
         Map<String, String> claims = claim == null ? Map.of() : Map.of(claim.split("=")[0], claim.split("=")[1]);
 
-        TenantDecision decision =
-                TenantPolicy.of(SETTINGS).resolve(client(listener, user, subject, claims), isAuthenticated);
+        ClientInfo client = client(listener, user, subject, claims);
+
+        TenantDecision decision = TenantPolicy.of(SETTINGS)
+                .resolve(isVerified ? client : client.with(client.admission().withUnverifiedUsername()));
 
         assertThat(
                         decision instanceof TenantDecision.Member member
@@ -85,7 +87,7 @@ class TenantPolicyTest {
 
     @Test
     void aListedTenantInheritsWhatItDoesNotSet() {
-        assertThat(TenantPolicy.of(SETTINGS).resolve(client("tcp.acme", null, null, Map.of()), false))
+        assertThat(TenantPolicy.of(SETTINGS).resolve(client("tcp.acme", null, null, Map.of())))
                 .isEqualTo(new TenantDecision.Member(
                         new Tenant("acme"),
                         new TenantQuota(4, 2, 0),

@@ -79,10 +79,16 @@ final class AclFile {
     /** The lines that decide about reading or writing for a client, in their order, with the placeholders filled in. */
     private List<Line> linesOf(ClientInfo client, String access) {
         String user = client.username();
-        List<Line> lines = new ArrayList<>(user == null ? anonymous : byUser.getOrDefault(user, List.of()));
+        boolean isVerified = user != null && client.isUsernameVerified();
+        List<Line> lines = new ArrayList<>(byUser.getOrDefault(user, List.of()));
+        if (!isVerified) {
+            // a claimed name only restricts the client
+            lines.removeIf(line -> !line.denies());
+            lines.addAll(anonymous);
+        }
         if (!Topics.hasWildcard(client.clientId()) && (user == null || !Topics.hasWildcard(user))) {
             for (Line pattern : patterns) {
-                String filter = user == null && pattern.filter.contains("%u")
+                String filter = (pattern.denies() ? user == null : !isVerified) && pattern.filter.contains("%u")
                         ? null
                         : new Template(pattern.filter, PLACEHOLDERS).filter(client, !pattern.denies());
                 if (filter != null) {

@@ -121,6 +121,11 @@ record DynamicSecurity(Map<String, Account> accounts, List<Role> anonymous, Set<
                     .filter(acl -> acl.access() == access)
                     .forEach(acl -> acl.of(client).ifPresent(acls::add));
         }
+        if (account != null && !client.isUsernameVerified()) {
+            // a claimed name only restricts the client
+            acls.removeIf(Acl::allows);
+            return new Rules(acls, false);
+        }
         return new Rules(acls, allowedByDefault.contains(access));
     }
 }

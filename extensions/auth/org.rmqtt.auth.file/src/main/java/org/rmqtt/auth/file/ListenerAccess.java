@@ -80,7 +80,11 @@ final class ListenerAccess {
     }
 
     /** The client with the user name that the files have: Mosquitto writes a subject as OpenSSL's RFC 2253 format. */
-    private static ClientInfo named(ClientInfo client) {
+    private ClientInfo named(ClientInfo client) {
+        if (!hasUsers() && !client.isUsernameVerified() && client.claimsName()) {
+            // without users, Mosquitto applies the ACL file to whatever name a client sends
+            return client.with(new AuthDecision.Allow(client.superuser(), client.grant()));
+        }
         ClientCertificate certificate = client.connection().certificate();
         if (certificateName(client) != CertificateName.SUBJECT_DN || certificate == null || client.username() == null) {
             return client;
@@ -121,8 +125,11 @@ final class ListenerAccess {
                     ? deny("a client certificate with a name is required")
                     : Optional.of(AuthDecision.ALLOW);
         }
-        boolean hasUsers = usesMainPasswords || passwords != null || dynamic != null;
-        return hasUsers && client.username() != null ? Optional.empty() : Optional.of(AuthDecision.UNKNOWN);
+        return hasUsers() && client.username() != null ? Optional.empty() : Optional.of(AuthDecision.UNKNOWN);
+    }
+
+    private boolean hasUsers() {
+        return usesMainPasswords || passwords != null || dynamic != null;
     }
 
     private static Optional<AuthDecision> deny(String reason) {

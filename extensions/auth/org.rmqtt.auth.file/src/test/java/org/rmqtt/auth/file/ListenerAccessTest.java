@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,25 @@ class ListenerAccessTest {
             """)
     void anInvalidFileIsRejectedWithThePlace(String json, String message) {
         assertThatThrownBy(() -> dynamic(json)).hasMessageContaining(message).hasMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void aClaimedNameGrantsAccessOnlyOnAListenerWithoutUsers() throws IOException {
+        String lines = "topic public/#\nuser ada\ntopic own\ntopic deny public/x\npattern by/%u\n";
+        Path file = Files.writeString(directory.resolve("acl"), lines);
+        ClientInfo verified = client("1", null);
+        ClientInfo claimed = verified.with(verified.admission().withUnverifiedUsername());
+        List<String> topics = List.of("public/a", "public/x", "own", "by/ada");
+
+        assertThat(topics.stream().filter(new AclFile(file, lines).readable(claimed)))
+                .containsExactly("public/a");
+        assertThat(topics.stream().filter(access("acl_file", "acl").readable(claimed)))
+                .containsExactly("own", "by/ada");
+        ListenerAccess dynamic =
+                dynamic("{`clients`: [{`username`: `ada`, `roles`: [{`rolename`: `r`}]}], `roles`: [{`rolename`: `r`,"
+                        + "`acls`: [{`acltype`: `subscribePattern`, `topic`: `own`, `allow`: true}]}]}");
+        assertThat(dynamic.acceptsFilter(verified, "own", false)).isTrue();
+        assertThat(dynamic.acceptsFilter(claimed, "own", false)).isFalse();
     }
 
     @Test
