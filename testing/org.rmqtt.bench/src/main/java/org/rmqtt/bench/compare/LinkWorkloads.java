@@ -21,6 +21,9 @@ import org.rmqtt.bench.load.Requests;
 /** Links between the broker under test and a second one. */
 final class LinkWorkloads {
 
+    /** Of the secret {@code bench}. */
+    private static final String SECRET_HASH = "1b32c28cb38c05480eccc1bd60ff97029b57a05c96718b96dad7e9d84894f549";
+
     private static final String LINK = "rmqtt-link";
     private static final String BRIDGE = "rmqtt-bridge-egress-mqtt";
     private static final int FAR_PORT = 22_184;
@@ -233,15 +236,16 @@ final class LinkWorkloads {
     }
 
     private static String link(String name, int port, String in, String out) {
-        return "[[links]]\nserver = '127.0.0.1:" + port + "'\nreconnect_interval = '1s'\n" + keys(name, in, out);
+        return "[[links]]\nserver = '127.0.0.1:" + port + "'\nreconnect_interval = '1s'\npassword = 'bench'\n"
+                + keys(name, in, out);
     }
 
     private static String grant(String name, String in, String out) {
-        return "[[grants]]\n" + keys(name, in, out);
+        return "[[grants]]\nsecret_hash = 'sha256:" + SECRET_HASH + "'\n" + keys(name, in, out);
     }
 
     private static String keys(String name, String in, String out) {
-        return "name = '%s'\nusername = '%s'\nin = ['%s']\nout = ['%s']\n".formatted(name, name, in, out);
+        return "name = '%s'\nin = ['%s']\nout = ['%s']\n".formatted(name, in, out);
     }
 
     private static void configure(BrokerUnderTest.Running broker, String plugin, String toml) throws IOException {

@@ -72,6 +72,7 @@ class BridgeEditsIT {
         int toSite = proxy.open(sitePort);
         for (int node = 1; node <= NODES; node++) {
             Path plugins = Files.createDirectories(directory.resolve("node" + node + "/config/plugins"));
+            Files.writeString(plugins.resolve("rmqtt-acl.toml"), SiteLinks.RULES);
             Files.writeString(
                     plugins.resolve(PLUGIN + ".toml"),
                     link("dialed", toSite, "", "'dialed/#'") + grant("granted", "", "'granted/#'"));
@@ -85,6 +86,7 @@ class BridgeEditsIT {
                         "['rmqtt-cluster-raft', 'rmqtt-http-api', '" + PLUGIN + "', '" + BRIDGES + "']")
                 .startAll();
         site.builder()
+                .plugin("rmqtt-acl", SiteLinks.RULES)
                 .key("listener.tcp.external.addr", "'127.0.0.1:" + sitePort + "'")
                 .plugin(
                         PLUGIN,

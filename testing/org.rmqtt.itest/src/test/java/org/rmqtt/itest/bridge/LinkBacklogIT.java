@@ -38,6 +38,7 @@ class LinkBacklogIT {
         int port = BrokerProcess.freePort();
         hub = new Bridged(directory.resolve("hub"));
         hub.builder()
+                .plugin("rmqtt-acl", SiteLinks.RULES)
                 .key("listener.tcp.external.addr", "'127.0.0.1:" + port + "'")
                 .plugin(PLUGIN, grant(NAME, TOPICS, TOPICS) + "linger = '5m'");
         site = new Bridged(directory.resolve("site"));

@@ -38,6 +38,7 @@ class LinkInterestIT {
         LINKS.forEach(name -> grants.append(grant(name, topics(name), topics(name))));
         hub = new Bridged(directory.resolve("hub"), "egress-mqtt");
         hub.builder()
+                .plugin("rmqtt-acl", SiteLinks.RULES)
                 .plugin(PLUGIN, grants + "prefix = '" + PREFIX + "'\n")
                 .plugin("rmqtt-republish", rule("rules/a", "rules/b"));
         hub.start();

@@ -66,7 +66,9 @@ final class LinkMesh implements AutoCloseable {
         for (int site = 0; site < SITES; site++) {
             int port = BrokerProcess.freePort();
             Bridged broker = new Bridged(directory.resolve("site" + site));
-            broker.builder().key("listener.tcp.external.addr", "'127.0.0.1:" + port + "'");
+            broker.builder()
+                    .plugin("rmqtt-acl", SiteLinks.RULES)
+                    .key("listener.tcp.external.addr", "'127.0.0.1:" + port + "'");
             sites.add(broker);
             for (Edge edge : edges) {
                 if (edge.hub == site) {

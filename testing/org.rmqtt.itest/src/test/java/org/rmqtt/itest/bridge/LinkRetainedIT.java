@@ -37,6 +37,7 @@ class LinkRetainedIT {
         tenantPort = BrokerProcess.freePort();
         hub = new Bridged(directory.resolve("hub"));
         hub.builder()
+                .plugin("rmqtt-acl", SiteLinks.RULES)
                 .key("listener.tcp.acme.addr", "'127.0.0.1:" + tenantPort + "'")
                 .key("listener.tcp.acme.allow_anonymous", "true")
                 .plugin(

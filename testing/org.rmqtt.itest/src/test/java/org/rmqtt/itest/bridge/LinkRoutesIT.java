@@ -30,7 +30,7 @@ class LinkRoutesIT {
         try (LinkProxy proxy = new LinkProxy(Duration.ZERO);
                 Bridged hub = new Bridged(directory.resolve("hub"));
                 Bridged site = new Bridged(directory.resolve("site"))) {
-            hub.builder().plugin(PLUGIN, grant("plant", "'up/#'", "'down/#'"));
+            hub.builder().plugin("rmqtt-acl", SiteLinks.RULES).plugin(PLUGIN, grant("plant", "'up/#'", "'down/#'"));
             hub.start();
             await(hub.api, "plant", row -> row.get("last_error").getAsString().contains("never connected"));
             assertThat(hub.api.get(PATH + "/queue").text()).contains("first connection");
@@ -74,6 +74,7 @@ class LinkRoutesIT {
                 Bridged hub = new Bridged(directory.resolve("hub"));
                 Bridged site = new Bridged(directory.resolve("site"))) {
             hub.builder()
+                    .plugin("rmqtt-acl", SiteLinks.RULES)
                     .key("listener.tcp.external.max_packet_size", Integer.toString(MAX_PACKET_SIZE))
                     .key("listener.tcp.external.max_mqueue_len", "2")
                     .key("mqtt.mqueue_when_full", "'reject'")

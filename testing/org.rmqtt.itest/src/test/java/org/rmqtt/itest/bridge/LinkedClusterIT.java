@@ -160,6 +160,7 @@ class LinkedClusterIT {
                 + grant("site", "'site/#'", "'site/#'");
         for (int node = 1; node <= 3; node++) {
             Path plugins = Files.createDirectories(directory.resolve("node" + node + "/config/plugins"));
+            Files.writeString(plugins.resolve("rmqtt-acl.toml"), SiteLinks.RULES);
             Files.writeString(plugins.resolve(PLUGIN + ".toml"), ofCluster);
         }
         nodes.brokerKey(
@@ -169,6 +170,7 @@ class LinkedClusterIT {
                 .brokerKey("listener.tcp.external.max_mqueue_len", "100000")
                 .startAll();
         site.builder()
+                .plugin("rmqtt-acl", SiteLinks.RULES)
                 .key("listener.tcp.external.addr", "'127.0.0.1:" + sitePort + "'")
                 .plugin(
                         PLUGIN,

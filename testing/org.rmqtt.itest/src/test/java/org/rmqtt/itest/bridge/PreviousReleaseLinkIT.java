@@ -41,6 +41,7 @@ class PreviousReleaseLinkIT {
                 Bridged hub = new Bridged(directory.resolve("hub"));
                 Bridged site = new Bridged(directory.resolve("site"))) {
             hub.builder()
+                    .plugin("rmqtt-acl", "rules = [['allow', {user = '" + NAME + "'}, 'connect'], ['allow', 'all']]")
                     .jar(previous)
                     .key("listener.tcp.external.addr", "'127.0.0.1:" + port + "'")
                     .plugin(PLUGIN, SiteLinks.grant(NAME, "'up/#'", "'down/#'"));

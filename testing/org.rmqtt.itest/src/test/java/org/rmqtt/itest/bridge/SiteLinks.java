@@ -11,6 +11,12 @@ public final class SiteLinks {
 
     static final String PLUGIN = "rmqtt-link";
 
+    /** The first rule of a broker with grants: it vouches for the user names of links. */
+    static final String USERS = "['allow', {clientid = {prefix = '$link/'}, user = {re = '.'}}, 'connect']";
+
+    /** The {@code rmqtt-acl.toml} of a broker with grants. */
+    static final String RULES = "rules = [" + USERS + ", ['allow', 'all']]\n";
+
     private SiteLinks() {}
 
     /** The CONNECT of a test client that acts as the dialing side of a link. */

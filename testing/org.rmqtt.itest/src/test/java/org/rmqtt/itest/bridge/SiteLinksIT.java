@@ -60,7 +60,8 @@ class SiteLinksIT {
                 .key("listener.tcp.acme.allow_anonymous", "true")
                 .plugin(
                         "rmqtt-acl",
-                        "rules = [['deny', {user = 'ac'}, 'publish', ['t/jobs/denied']], ['deny', {user = 'ac'}, 'subscribe', ['t/closed']], ['allow', 'all']]")
+                        "rules = [" + SiteLinks.USERS
+                                + ", ['deny', {user = 'ac'}, 'publish', ['t/jobs/denied']], ['deny', {user = 'ac'}, 'subscribe', ['t/closed']], ['allow', 'all']]")
                 .plugin("rmqtt-queue", "[[queues]]\nname = 'jobs'\ntopic_filter = 't/jobs/+'")
                 .plugin(
                         "rmqtt-tenants",
@@ -77,6 +78,7 @@ class SiteLinksIT {
         String settingsOfB = "max_filters = " + MAX_FILTERS + "\n" + toC + grant("ab", ALL, ALL);
         b = new Bridged(directory.resolve("b"));
         b.builder()
+                .plugin("rmqtt-acl", SiteLinks.RULES)
                 .key("listener.tcp.external.addr", "'127.0.0.1:" + portOfB + "'")
                 .plugin(PLUGIN, settingsOfB);
         settingsOfA = "max_filters = " + MAX_FILTERS + "\n" + link("ab", proxy.open(portOfB), ALL, ALL)
