@@ -3,7 +3,7 @@ import { contains } from "./network.js";
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|'[^']*'|[\w+-]+|\S/g;
 const PLACEHOLDER = /%[cu]|\$\{/;
-const WHO_KEY = /^(user|password|superuser|clientid|ipaddr|protocol|attr\..+)$/;
+const WHO_KEY = /^((user|clientid)(\.(eq|prefix|re))?|password|superuser|ipaddr|protocol|attr\..+)$/;
 const ACTIONS = {
   connect: ["connect"],
   publish: ["publish"],
@@ -67,9 +67,11 @@ const coversClients = (rule, later) =>
   [...rule.who].every(([key, value]) => {
     if (key === "superuser") return true;
     if (key === "password") return !rule.allows;
+    // an allow rule matches only a verified name, so a later deny rule still matches a claimed one
+    if (rule.allows && !later.allows && key.startsWith("user")) return false;
     if (!WHO_KEY.test(key) || !later.who.has(key)) return false;
-    const other = later.who.get(key);
-    return key === "ipaddr" ? contains(value, other) : [other].flat().every((each) => [value].flat().includes(each));
+    const covers = key === "ipaddr" ? contains : (own, other) => own === other;
+    return [later.who.get(key)].flat().every((other) => [value].flat().some((own) => covers(own, other)));
   });
 
 function coversFilter(wide, narrow) {
@@ -100,22 +102,21 @@ function coversTopic(rule, own, later, topic) {
   return coversFilter(own.filter.split("/"), widest(topic.filter, later.allows));
 }
 
-// Where anonymous clients are allowed, only some deny rules refuse their CONNECT; they pass the others.
-const refusesAnonymous = (rule) =>
-  !rule.allows && !rule.who.has("user") && (rule.action === "connect" || (rule.action === "all" && rule.who.size > 0 && !rule.topics));
+// Only some deny rules refuse the CONNECT of an authenticated or anonymous client; it passes the others.
+const refusesAdmitted = (rule) => !rule.allows && (rule.action === "connect" || (rule.action === "all" && rule.who.size > 0 && !rule.topics));
 
 // For each rule, the numbers of the earlier rules that together decide every request that it could match; else none. In doubt: none.
 // The cost is quadratic, so only the rules at the wanted indexes are checked.
 export function shadows(rules, isWanted = () => true) {
-  const lastRefusal = rules.findLastIndex((rule) => rule && refusesAnonymous(rule));
+  const lastRefusal = rules.findLastIndex((rule) => rule && refusesAdmitted(rule));
   return rules.map((later, place) => {
     if (!later || !isWanted(place)) return [];
     const earlier = rules.slice(0, place).filter((rule) => rule && coversClients(rule, later));
-    const decidesAnonymous = refusesAnonymous(later) || (later.allows && !later.who.has("user") && lastRefusal > place);
+    const decidesAdmitted = refusesAdmitted(later) || (later.allows && lastRefusal > place);
     const first = (action, covers) => earlier.find((rule) => ACTIONS[rule.action].includes(action) && covers(rule));
     const deciding = ACTIONS[later.action].flatMap((action) =>
       action === "connect"
-        ? [first(action, (rule) => !decidesAnonymous || rule.allows || refusesAnonymous(rule))]
+        ? [first(action, (rule) => !decidesAdmitted || rule.allows || refusesAdmitted(rule))]
         : (later.topics ?? [null]).map((topic) =>
             first(action, (rule) => !rule.topics || (topic && rule.topics.some((own) => coversTopic(rule, own, later, topic)))),
           ),

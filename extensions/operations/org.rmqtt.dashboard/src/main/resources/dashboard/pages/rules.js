@@ -59,7 +59,8 @@ async function save() {
 function cells(rule, text, shadowedBy) {
   if (!rule) return ["", el("code", {}, text), "", "", ""];
   const code = (each) => el("div", { class: "code" }, each);
-  const who = [...rule.who].map(([key, value]) => code(`${key} = ${JSON.stringify(value)}`));
+  const tables = (_, each) => (each instanceof Map ? Object.fromEntries(each) : each);
+  const who = [...rule.who].map(([key, value]) => code(`${key} = ${JSON.stringify(value, tables)}`));
   const topics = rule.topics?.map(({ filter, isLiteral }) => code(isLiteral ? `eq = ${JSON.stringify(filter)}` : filter));
   return [
     badge(rule.allows ? "good" : "bad", t(rule.allows ? "Allow" : "Deny")),

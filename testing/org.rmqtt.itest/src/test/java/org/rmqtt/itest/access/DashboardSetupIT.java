@@ -504,6 +504,9 @@ class DashboardSetupIT {
                     ['allow', {ipaddr = 'fd00::/8'}]; ['deny', {ipaddr = 'fd12::1'}] | 1
                     ['allow', {user = 'a', password = '***'}]; ['allow', {user = 'a', password = '***'}] |
                     ['allow', {attr.role = ['x', 'y']}]; ['deny', {attr = {role = 'x'}}, {name = 'n'}] | 1
+                    ['deny', {user = {prefix = 'a'}}]; ['allow', {user = {prefix = 'a'}}] | 1
+                    ['allow', {user = 'a'}]; ['deny', {user = 'a'}] |
+                    ['deny', {ipaddr = ['10.0.0.0/8', '::1']}]; ['allow', {ipaddr = ['10.1.0.1']}] | 1
                     ['allow', {usr = 'a'}]; ['deny', {usr = 'a'}] |
                     ['allow', 'all'; ['deny', 'all'] |
                     """)
