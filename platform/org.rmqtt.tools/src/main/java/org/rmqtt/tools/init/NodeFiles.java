@@ -38,9 +38,11 @@ final class NodeFiles {
         files.put("plugins/rmqtt-acl.toml", """
                 # [permission, who, action, topics]. The first matching rule decides; see docs/guides/access-rules.md.
                 rules = [
-                    ["allow", { user = %s }, "pubsub", ["$SYS/#", "#"]],
+                    ["allow", { user = %s }, "subscribe", ["$SYS/#"]],
+                    # Mosquitto's bridges report their state on this topic.
+                    ["allow", "all", "publish", ["$SYS/broker/connection/+/state"]],
                     ["deny", "all", "pubsub", ["$SYS/#"]],
-                    # Other users may use all other topics.
+                    # Every user may use all other topics.
                     ["allow", "all"],
                 ]
                 """.formatted(quote(setup.user())));
