@@ -11,11 +11,18 @@ import java.util.Map;
  *     cert_subject_dn_as_username}. Values are not escaped
  * @param details further facts by name (serial, issuer, validity) if the listener has {@code collect_cert_info}; else
  *     empty
+ * @param fingerprint the SHA-256 hash of the certificate in lower-case hex, or null if it is not known
  */
-public record ClientCertificate(String commonName, String subjectDn, String subject, Map<String, String> details) {
+public record ClientCertificate(
+        String commonName, String subjectDn, String subject, Map<String, String> details, String fingerprint) {
     /** The details are copied. */
     public ClientCertificate {
         details = Map.copyOf(details);
+    }
+
+    /** Without a fingerprint. */
+    public ClientCertificate(String commonName, String subjectDn, String subject, Map<String, String> details) {
+        this(commonName, subjectDn, subject, details, null);
     }
 
     /** With the same text as {@code subject} and {@code subjectDn}. */

@@ -1,7 +1,10 @@
 package org.rmqtt.transport.tls;
 
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +36,16 @@ public final class ClientCertificates {
                 SubjectNames.commonName(certificate.getSubjectX500Principal()),
                 subject,
                 SubjectNames.of(certificate.getSubjectX500Principal()),
-                withDetails ? details(certificate) : Map.of());
+                withDetails ? details(certificate) : Map.of(),
+                fingerprint(certificate));
+    }
+
+    private static String fingerprint(X509Certificate certificate) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot hash a client certificate", e);
+        }
     }
 
     private static Map<String, String> details(X509Certificate certificate) {

@@ -139,6 +139,7 @@ class TlsListenerTest {
             assertThat(shown.subject()).isEqualTo("O=Example, CN=device-7");
             assertThat(shown.details()).containsKeys("serial", "notBefore", "notAfter");
             assertThat(shown.details()).containsEntry("issuer", "CN=authority");
+            assertThat(shown.fingerprint()).matches("[0-9a-f]{64}");
         }
     }
 
