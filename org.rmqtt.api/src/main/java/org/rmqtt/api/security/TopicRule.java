@@ -13,7 +13,8 @@ import org.rmqtt.api.mqtt.Topics;
  *
  * @param verdict what it says
  * @param actions what it is about
- * @param filter a valid topic filter; null for every topic, those with {@code $} too
+ * @param filter a valid topic filter; null for every topic, those with {@code $} too. In a rule that denies, {@code +} may also stand for
+ *     a part of a level, as in {@code dev-+/#}
  * @param literal whether the filter itself is meant, and not what it matches
  * @param qos the QoS that it is about
  * @param retain the RETAIN flag of the messages that it is about; null for both
@@ -39,8 +40,9 @@ public record TopicRule(
             List<TopicRule> rules, Authorizer.Action action, String topic, QoS qos, boolean retain) {
         boolean isName = !Topics.hasWildcard(topic);
         List<String> allowed = new ArrayList<>();
-        for (TopicRule rule : rules) {
-            if (rule.isAbout(action, qos, retain)) {
+        for (TopicRule each : rules) {
+            TopicRule rule = each.isAbout(action, qos, retain) ? each.narrowedTo(topic) : null;
+            if (rule != null) {
                 if (rule.filter == null || (isName ? rule.hitsName(topic) : rule.hitsFilter(topic, allowed))) {
                     return Optional.of(rule.verdict);
                 }
@@ -56,6 +58,32 @@ public record TopicRule(
         return actions.contains(action)
                 && qos.contains(asked)
                 && (retain == null || action == Authorizer.Action.SUBSCRIBE || retain == retained);
+    }
+
+    /** This rule with a name in place of each partial wildcard; null if the request has a level that does not fit one. */
+    private TopicRule narrowedTo(String topic) {
+        if (verdict.allowed() || filter == null || Topics.isValidFilter(filter)) {
+            return this;
+        }
+        String[] levels = filter.split("/", -1);
+        String[] requested = topic.split("/", -1);
+        for (int i = 0; i < levels.length; i++) {
+            String level = levels[i];
+            if (level.length() > 1 && level.contains("+")) {
+                String prefix = level.substring(0, level.indexOf('+'));
+                String suffix = level.substring(level.lastIndexOf('+') + 1);
+                if (i >= requested.length || Topics.hasWildcard(requested[i])) {
+                    // no earlier rule can have allowed this level by name
+                    levels[i] = prefix + '\0' + suffix;
+                } else if (requested[i].startsWith(prefix)
+                        && requested[i].substring(prefix.length()).endsWith(suffix)) {
+                    levels[i] = requested[i];
+                } else {
+                    return null;
+                }
+            }
+        }
+        return new TopicRule(verdict, actions, String.join("/", levels), literal, qos, retain);
     }
 
     private boolean hitsName(String topic) {

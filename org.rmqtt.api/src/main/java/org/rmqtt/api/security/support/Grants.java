@@ -1,34 +1,41 @@
 package org.rmqtt.api.security.support;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.Topics;
-import org.rmqtt.api.security.Authorizer;
+import java.util.stream.Stream;
+import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
+import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.TopicRule;
-import org.rmqtt.api.security.Verdict;
 
 /** Reads what tokens and HTTP answers say of a client, from JSON as maps, lists, texts, numbers and flags. */
 public final class Grants {
-    private static final String LITERAL = "eq ";
+    private static final String CLIENT_ATTRS = "client_attrs";
+
+    /** A member of {@code client_attrs} never stands in for one of these claims, which identify the token and its holder. */
+    private static final Set<String> REGISTERED_CLAIMS =
+            Set.of("iss", "sub", "aud", "azp", "exp", "nbf", "iat", "jti", "scope", "scp");
+
     private static final Set<String> SCOPES = Set.of("scope", "scp");
     private static final int MAX_DEPTH = 8;
     private static final int MAX_PATH_CHARS = 256;
 
     private Grants() {}
 
-    /** The strings, numbers and booleans of an object. The names of nested members are joined with dots. */
+    /**
+     * The strings, numbers and booleans of an object. The names of nested members are joined with dots. A member of EMQX's {@code
+     * client_attrs} also has its plain name, unless the object itself uses that name.
+     *
+     * @throws IllegalArgumentException if {@code client_attrs} is not an object
+     */
     public static Map<String, String> attributes(Map<?, ?> object) {
         Map<String, String> attributes = new HashMap<>();
-        members(object, "", 0, (name, value) -> {
+        visit(object, (name, value) -> {
             if (isScalar(value)) {
                 attributes.putIfAbsent(name, value.toString());
             }
@@ -39,7 +46,7 @@ public final class Grants {
     /** Its lists of such values, and the words of OAuth's {@code scope} and {@code scp}. */
     public static Map<String, List<String>> lists(Map<?, ?> object) {
         Map<String, List<String>> lists = new HashMap<>();
-        members(object, "", 0, (name, value) -> {
+        visit(object, (name, value) -> {
             if (value instanceof List<?> list) {
                 lists.putIfAbsent(
                         name,
@@ -56,6 +63,43 @@ public final class Grants {
 
     private static boolean isScalar(Object value) {
         return value instanceof String || value instanceof Number || value instanceof Boolean;
+    }
+
+    private static void visit(Map<?, ?> object, BiConsumer<String, Object> visitor) {
+        members(object, "", 0, visitor);
+        Map<?, ?> promoted = new HashMap<>(object(object, CLIENT_ATTRS));
+        promoted.keySet().removeIf(name -> object.containsKey(name) || REGISTERED_CLAIMS.contains(name));
+        members(promoted, "", 0, visitor);
+    }
+
+    /** A member that must be an object. PHP encodes an empty one as an empty list. */
+    private static Map<?, ?> object(Map<?, ?> parent, String name) {
+        return switch (parent.get(name)) {
+            case null -> Map.of();
+            case Map<?, ?> object -> object;
+            case List<?> list when list.isEmpty() -> Map.of();
+            default -> throw new IllegalArgumentException(name + " is not an object");
+        };
+    }
+
+    /**
+     * The members {@code attributes} and {@code client_attrs} of a service's response, as one object for {@link #attributes} and {@link
+     * #lists}; an {@link IllegalArgumentException} if one of them is not an object.
+     */
+    public static Map<?, ?> attributesOfResponse(Map<?, ?> response) {
+        Map<Object, Object> all = new HashMap<>(object(response, "attributes"));
+        if (response.get(CLIENT_ATTRS) != null) {
+            all.put(CLIENT_ATTRS, object(response, CLIENT_ATTRS));
+        }
+        return all;
+    }
+
+    /** What the members {@code superuser} and {@code is_superuser} of a response say. Only the boolean true grants, and both must agree. */
+    public static boolean isSuperuser(Map<?, ?> response, boolean absent) {
+        List<?> flags = Stream.of(response.get("superuser"), response.get("is_superuser"))
+                .filter(Objects::nonNull)
+                .toList();
+        return flags.isEmpty() ? absent : flags.stream().allMatch(Boolean.TRUE::equals);
     }
 
     /** Outer members come first, so that a name with a dot wins over a path. */
@@ -76,8 +120,14 @@ public final class Grants {
         if (member != null && !(member instanceof Map)) {
             throw new IllegalArgumentException("mqtt_limits is not an object");
         }
+        if (!(member instanceof Map<?, ?> written)) {
+            return ClientLimits.NONE;
+        }
+        // a limit is a quantity, so 4.0 is 4
+        Map<Object, Object> keys = new HashMap<>(written);
+        keys.replaceAll((key, value) -> value instanceof Number number ? (Object) number.doubleValue() : value);
         try {
-            return member instanceof Map<?, ?> keys ? ClientLimits.parse(keys) : ClientLimits.NONE;
+            return ClientLimits.parse(keys);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("mqtt_limits: " + e.getMessage(), e);
         }
@@ -93,80 +143,32 @@ public final class Grants {
     }
 
     /**
-     * The rules of RMQTT's {@code acl} list for one client.
+     * Adds a client's own access list to its admission. The placeholders get the user name and the attributes of that admission. A list
+     * with an allow entry ends in deny.
      *
-     * @param acl the list, or null
-     * @param disconnect whether a publisher that they refuse loses its connection
-     * @throws IllegalArgumentException if any entry is wrong; the message says which and why, and quotes nothing
+     * @param acl RMQTT's list of entries, EMQX's object with {@code pub}, {@code sub} and {@code all}, or null
+     * @param disconnect whether a publisher that the list refuses loses its connection
+     * @throws IllegalArgumentException if any entry is invalid; the message says which and why, and quotes no value
      */
+    public static AuthDecision.Allow withAcl(
+            AuthDecision.Allow allow, Object acl, ClientInfo client, boolean disconnect) {
+        Grant grant = allow.grant();
+        List<TopicRule> rules = new AccessListParser(client.with(allow), true, disconnect).parse(acl);
+        return new AuthDecision.Allow(
+                allow.superuser(),
+                new Grant(
+                        grant.attributes(),
+                        grant.endMillis(),
+                        rules,
+                        grant.lists(),
+                        grant.limits(),
+                        grant.deadlineMillis()),
+                allow.username(),
+                allow.isUsernameVerified());
+    }
+
+    /** The rules as in {@link #withAcl}, for a client as it is. While it has no grant, an entry that names an attribute is invalid. */
     public static List<TopicRule> rules(Object acl, ClientInfo client, boolean disconnect) {
-        if (acl == null) {
-            return List.of();
-        }
-        if (!(acl instanceof List<?> entries)) {
-            throw new IllegalArgumentException("acl is not a list");
-        }
-        List<TopicRule> rules = new ArrayList<>();
-        for (int i = 0; i < entries.size(); i++) {
-            String name = "entry " + (i + 1) + " of the client's acl";
-            try {
-                rule(entries.get(i), name, client, disconnect).ifPresent(rules::add);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(name + ": " + e.getMessage(), e);
-            }
-        }
-        return rules;
-    }
-
-    private static Optional<TopicRule> rule(Object json, String name, ClientInfo client, boolean disconnect) {
-        if (!(json instanceof Map<?, ?> entry) || !(entry.get("topic") instanceof String topic)) {
-            throw new IllegalArgumentException("topic is required");
-        }
-        boolean allows = switch (String.valueOf(entry.get("permission"))) {
-            case "allow" -> true;
-            case "deny" -> false;
-            default -> throw new IllegalArgumentException("permission must be allow or deny");
-        };
-        Set<Authorizer.Action> actions = switch (String.valueOf(entry.get("action"))) {
-            case "publish" -> Set.of(Authorizer.Action.PUBLISH);
-            case "subscribe" -> Set.of(Authorizer.Action.SUBSCRIBE);
-            case "all" -> Set.of(Authorizer.Action.values());
-            default -> throw new IllegalArgumentException("action must be publish, subscribe or all");
-        };
-        boolean literal = topic.startsWith(LITERAL);
-        String written = literal ? topic.substring(LITERAL.length()) : topic;
-        if (!Topics.isValidFilter(written)) {
-            throw new IllegalArgumentException("topic is not a valid topic filter");
-        }
-        if (client.username() == null && written.contains("${username}")) {
-            throw new IllegalArgumentException("a user name is required");
-        }
-        Set<QoS> qos = qos(entry.get("qos"));
-        Boolean retain = retain(entry.get("retain"), allows);
-        Verdict.Known verdict = new Verdict.Known(allows, name, disconnect, Verdict.UNTIL_CHANGE);
-        return Optional.ofNullable(new Template(written, Template.OF_CLIENT).filter(client, allows))
-                .map(filter -> new TopicRule(verdict, actions, filter, literal, qos, retain));
-    }
-
-    private static Set<QoS> qos(Object json) {
-        if (json == null) {
-            return TopicRule.ANY_QOS;
-        }
-        Set<QoS> all = new HashSet<>();
-        for (Object each : json instanceof List<?> list ? list : List.of(json)) {
-            if (!(each instanceof Number number) || !Set.of(0.0, 1.0, 2.0).contains(number.doubleValue())) {
-                throw new IllegalArgumentException("qos must be 0, 1, 2 or a list of these");
-            }
-            all.add(QoS.of(number.intValue()));
-        }
-        return all;
-    }
-
-    /** Who may retain may also publish without it. */
-    private static Boolean retain(Object json, boolean allows) {
-        if (json != null && !(json instanceof Boolean)) {
-            throw new IllegalArgumentException("retain must be true or false");
-        }
-        return allows && Boolean.TRUE.equals(json) ? null : (Boolean) json;
+        return new AccessListParser(client, !client.grant().equals(Grant.NONE), disconnect).parse(acl);
     }
 }

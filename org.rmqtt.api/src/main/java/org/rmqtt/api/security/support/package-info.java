@@ -1,6 +1,6 @@
 /** What security plug-ins have in common. */
 @Export
-@Version("1.4.0")
+@Version("1.5.0")
 package org.rmqtt.api.security.support;
 
 import org.osgi.annotation.bundle.Export;

@@ -24,8 +24,7 @@ import org.rmqtt.api.security.support.Template;
  * @param flaw why it is about nobody, or null
  */
 public record Rule(boolean allows, Who who, Control control, List<Topic> topics, String name, String flaw) {
-    private static final Pattern PLACEHOLDERS = Pattern.compile("%[cu]|\\$\\{(?:username|clientid|attr\\.[^}]+)}");
-    private static final Pattern VARIABLE = Pattern.compile("/?[+#]|" + PLACEHOLDERS);
+    private static final Pattern WILDCARD = Pattern.compile("/?[+#]");
     private static final String FORM =
             "expected a list such as [\"allow\", { user = \"ada\" }, \"pubsub\", [\"ada/#\"]]";
 
@@ -53,7 +52,7 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
      * An entry of the topics.
      *
      * @param filter with placeholders
-     * @param literal whether it is written as {@code { eq = "…" }}
+     * @param literal whether it is written as {@code { eq = "…" }} and has a wildcard
      * @param beginning what every topic name that it matches begins with
      * @param isHash whether the filter is {@code #}
      */
@@ -164,10 +163,11 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
             if (!Topics.isValidFilter(filter)) {
                 throw new IllegalArgumentException("'" + filter + "' is not a valid topic filter");
             }
+            Template template = Template.parse(filter, Template.Place.TOPIC);
             topics.add(new Topic(
-                    new Template(filter, PLACEHOLDERS),
-                    !(entry instanceof String),
-                    VARIABLE.split(filter, 2)[0],
+                    template,
+                    !(entry instanceof String) && Topics.hasWildcard(filter),
+                    WILDCARD.split(template.prefix(), 2)[0],
                     filter.equals("#")));
         }
         return topics;
