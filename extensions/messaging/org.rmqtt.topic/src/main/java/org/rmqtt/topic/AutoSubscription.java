@@ -79,8 +79,8 @@ public final class AutoSubscription extends TopicPlugin implements AutoSubscribe
             Subscribe.Entry entry = filter.of(client);
             if (entry == null) {
                 skip(
-                        "Skipped auto-subscription of client {} to {}: the client id or user name is"
-                                + " missing, or would widen the filter",
+                        "Skipped auto-subscription of client {} to {}: the value of a placeholder is"
+                                + " missing, or is not exactly one topic level",
                         client.clientId(),
                         filter.text());
             } else {

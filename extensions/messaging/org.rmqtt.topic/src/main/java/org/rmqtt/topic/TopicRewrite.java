@@ -161,7 +161,7 @@ public final class TopicRewrite extends TopicPlugin implements PublishIntercepto
         }
         skip(
                 "Topic {} was not rewritten: the rule for {} refers to a missing capture group,"
-                        + " client id or user name, or produces an invalid topic",
+                        + " has a placeholder whose value is not exactly one topic level, or produces an invalid topic",
                 topic,
                 rule.source());
         return topic;

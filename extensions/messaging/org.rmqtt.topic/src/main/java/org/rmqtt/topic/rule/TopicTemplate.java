@@ -3,17 +3,14 @@ package org.rmqtt.topic.rule;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.support.Placeholder;
 import org.rmqtt.api.security.support.Template;
 
-/** A topic or filter with {@code ${clientid}}, {@code ${username}} and the groups {@code $1} and so on of an expression. Immutable. */
+/** A topic or filter with a client's placeholders, and the groups {@code $1} and so on of an expression. Immutable. */
 final class TopicTemplate {
-    private static final Pattern NAMES = Pattern.compile("\\$\\{[^}]*}");
-    private static final Pattern NAMES_AND_GROUPS = Pattern.compile(NAMES + "|\\$[1-9]\\d?");
-
     private final Template template;
     private final boolean beginsWithName;
     private final boolean beginsWithGroup;
@@ -21,17 +18,14 @@ final class TopicTemplate {
     /**
      * Reads a text.
      *
-     * @throws IllegalArgumentException if it has another placeholder, or is no topic filter
+     * @throws IllegalArgumentException if it has an invalid placeholder, or is no topic filter
      */
     TopicTemplate(String text, boolean hasGroups) {
-        template = new Template(text, hasGroups ? NAMES_AND_GROUPS : NAMES);
-        beginsWithName = text.startsWith("${");
-        beginsWithGroup = hasGroups && text.matches("(?s)\\$[1-9].*");
-        String sample =
-                template.fill(placeholder -> placeholder.matches("\\$(\\{clientid}|\\{username}|\\d+)") ? "1" : null);
-        if (sample == null || TopicFilter.parse(sample).isEmpty()) {
-            throw new IllegalArgumentException(
-                    "it must be a topic or filter, which may contain ${clientid} and ${username}");
+        template = Template.parse(text, hasGroups ? Template.Place.REWRITE : Template.Place.TOPIC);
+        beginsWithGroup = template.leading() == Placeholder.GROUP;
+        beginsWithName = template.leading() != null && !beginsWithGroup;
+        if (TopicFilter.parse(template.fill(_ -> "1")).isEmpty()) {
+            throw new IllegalArgumentException("it must be a topic or filter, which may contain placeholders");
         }
     }
 
@@ -40,17 +34,17 @@ final class TopicTemplate {
     }
 
     /**
-     * The text for a client, or for none. Null if something is missing, or if a name would be more than a name: a wildcard, or the
-     * {@code $} at the beginning.
+     * The text for a client, or for none. Null if a group is missing, if a client's value is not exactly one topic level, or if it would
+     * make the text begin with {@code $}.
      */
     String fill(ClientInfo client, IntFunction<String> groups) {
         String text = template.fill(placeholder -> {
-            if (placeholder.charAt(1) != '{') {
+            if (Placeholder.of(placeholder) == Placeholder.GROUP) {
                 return groups.apply(Integer.parseInt(placeholder, 1, placeholder.length(), 10));
             }
             String name =
                     client == null || client.connection().isInner() ? null : Template.valueOf(placeholder, client);
-            return name == null || Topics.hasWildcard(name) ? null : name;
+            return Template.isLevel(name) ? name : null;
         });
         return text == null
                         || beginsWithName && text.startsWith("$")

@@ -71,6 +71,28 @@ class RewriteRulesTest {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "devices/${clientid}/$1, pump, ada, devices/pump/code",
+        "devices/${clientid}/$1, pump/door, ada,",
+        "users/%u/%r/$1, pump, ada, users/ada/5/code",
+        "users/%u/$1, pump, '',",
+        "%c/$1, $SYS, ada,",
+        "${$}app/${$}1/$1, pump, ada, $app/$1/code"
+    })
+    void aRuleIsSkippedUnlessEachValueIsOneLevel(String destination, String id, String user, String expected) {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+        ConnectionInfo connection = new ConnectionInfo("tcp.test", address, address, null, ConnectionPolicy.DEFAULT);
+        RewriteRules rules = read(Map.of(
+                "rules.0.action", "all",
+                "rules.0.source_topic_filter", "inbox/#",
+                "rules.0.regex", "^inbox/(.+)$",
+                "rules.0.dest_topic", destination));
+        ClientInfo client = new ClientInfo(id, user, MqttVersion.V5, false, connection);
+
+        assertThat(rules.forFilter("inbox/code").apply(client, "inbox/code")).isEqualTo(expected);
+    }
+
     @Test
     void twoRulesForOneSourceAreRejected() {
         assertThatThrownBy(() -> rules("all a", "publish a"))
