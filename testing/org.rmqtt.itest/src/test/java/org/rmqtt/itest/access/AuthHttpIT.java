@@ -72,7 +72,7 @@ class AuthHttpIT {
    http_retry.interval = "1ms"
    disconnect_if_pub_rejected = false
    http_auth_req.url = "URL/mqtt/auth?realm=r"
-   http_auth_req.params = { clientid = "%c", username = "%u", password = "%P", from = "%a/%r%t" }
+   http_auth_req.params = { clientid = "%c", username = "%u", password = "%P", from = "%a/%r" }
    http_acl_req.url = "URL/mqtt/acl"
    http_acl_req.params = { access = "%A", topic = "%t" }
    """.replace("URL", server.url()));
@@ -109,15 +109,18 @@ class AuthHttpIT {
                 "{'result': 'allow', 'acl': [{'topic': 'a'}]}")) {
             assertThat(code(broker, "echo", json(lie))).as(lie).isEqualTo(UNAVAILABLE);
         }
-        assertThat(code(broker, "unknown", ""))
-                .as("the last rule of rmqtt-acl lets nobody in")
-                .isEqualTo(NOT_AUTHORIZED);
+        assertThat(code(broker, "unknown", "")).as("status 404").isEqualTo(BAD_CREDENTIALS);
+        assertThat(code(broker, "echo", json("'ignore'"))).isEqualTo(BAD_CREDENTIALS);
         assertThat(code(broker, "flaky", "right")).isZero();
         assertThat(List.of(server.count("flaky"), server.count("broken"), server.count("page")))
                 .containsExactly(3, 4, 1);
         assertThat(broker.output()).doesNotContain("s3cret");
         settings("deny_if_error = false");
         assertThat(code(broker, "page", "")).isEqualTo(NOT_AUTHORIZED);
+        assertThat(code(broker, "unknown", "")).isEqualTo(BAD_CREDENTIALS);
+        assertThat(code(broker, "echo", json("{'result': 'allow', 'acl': 5}")))
+                .as("an invalid list is not left to the next plug-in")
+                .isEqualTo(UNAVAILABLE);
     }
 
     @Test
@@ -144,7 +147,7 @@ class AuthHttpIT {
 
     @Test
     void anAnswerMayBringRulesAnEndAndAllRights() throws Exception {
-        settings("disconnect_if_expiry = true");
+        settings();
         try (Peer root = connect(broker, "a", "root", "true");
                 Peer plain = connect(broker, "b", "root", "false");
                 Peer listed = connect(
@@ -164,6 +167,9 @@ class AuthHttpIT {
                             plain.subscribe("deny//c", 1),
                             listed.subscribe("deny//c", 1)))
                     .containsExactly(1, NOT_AUTHORIZED, 1);
+            assertThat(listed.subscribe("allow//c", 1))
+                    .as("the list ends in deny")
+                    .isEqualTo(NOT_AUTHORIZED);
             assertThat(mortal.closedWith()).isEqualTo(EXPIRED);
         }
     }

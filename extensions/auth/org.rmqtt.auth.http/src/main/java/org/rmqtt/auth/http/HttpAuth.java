@@ -35,6 +35,7 @@ import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
+import org.rmqtt.api.security.support.Placeholder;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.security.support.ServerOutage;
 import org.rmqtt.api.security.support.SlowChecks;
@@ -144,11 +145,13 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures,
                     : UTF_8.newDecoder().decode(ByteBuffer.wrap(password)).toString();
             return now.logins.ask(
                     client,
-                    Map.of("%P", text),
-                    answer -> answer.decision(client, now.config),
-                    () -> denies ? refusal(now.logins) : AuthDecision.UNKNOWN);
+                    Map.of(Placeholder.PASSWORD, text),
+                    answer -> answer.decision(client, now.config, now.logins.seesUsername()),
+                    // the next plug-in would admit the client without the restrictions that could not be read
+                    hasInvalidMember -> denies || hasInvalidMember ? refusal(now.logins) : AuthDecision.UNKNOWN);
         } catch (CharacterCodingException e) {
-            return CompletableFuture.completedFuture(denies ? AuthDecision.BAD_CREDENTIALS : AuthDecision.UNKNOWN);
+            return CompletableFuture.completedFuture(
+                    denies ? AuthDecision.BAD_CREDENTIALS : AuthDecision.stranger(client));
         }
     }
 
@@ -172,9 +175,19 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures,
         boolean cannotBeTold = !client.version().isV5() && qos != QoS.AT_MOST_ONCE;
         return Verdict.later(now.rights.ask(
                 client,
-                Map.of("%A", action == Action.SUBSCRIBE ? "1" : "2", "%t", topic),
+                Map.of(
+                        Placeholder.ACCESS,
+                        action == Action.SUBSCRIBE ? "1" : "2",
+                        Placeholder.ACTION,
+                        action == Action.SUBSCRIBE ? "subscribe" : "publish",
+                        Placeholder.TOPIC,
+                        topic,
+                        Placeholder.QOS,
+                        Integer.toString(qos.value()),
+                        Placeholder.RETAIN,
+                        Boolean.toString(retain)),
                 answer -> answer.verdict(disconnect),
-                () -> now.config.deny__if__error()
+                _ -> now.config.deny__if__error()
                         ? new Verdict.Unavailable(SILENT, disconnect || cannotBeTold)
                         : Verdict.ABSTAIN));
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.InvalidSettingException;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.tls.FileChecks;
@@ -24,10 +25,11 @@ final class HttpCheck implements SettingsCheck {
             try {
                 RequestForm.of(table, settings.text(table + ".url"), settings.text(table + ".method"), properties);
             } catch (IllegalArgumentException e) {
-                found.add(Finding.invalid(table + ".url", String.valueOf(e.getMessage())));
+                String path = e instanceof InvalidSettingException invalid ? invalid.path() : table + ".url";
+                found.add(Finding.invalid(path, String.valueOf(e.getMessage())));
             }
         }
-        return found;
+        return found.stream().distinct().toList();
     }
 
     @Override

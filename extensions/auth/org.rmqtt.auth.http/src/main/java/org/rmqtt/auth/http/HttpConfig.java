@@ -96,7 +96,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "deny_if_error",
             description = "Denies the client if the service gives no valid response. If false, the next plug-in is "
-                    + "asked.")
+                    + "asked. The statuses 401, 403 and 404 always deny.")
     @Takes
     boolean deny__if__error() default true;
 
@@ -120,7 +120,7 @@ import org.rmqtt.api.config.Takes;
             name = "disconnect_if_expiry",
             description = "Disconnects a client at the `expire_at` time of its authentication response.")
     @Takes
-    boolean disconnect__if__expiry() default false;
+    boolean disconnect__if__expiry() default true;
 
     /** A file with the only authorities that are trusted; without it, those of the JDK. */
     @AttributeDefinition(

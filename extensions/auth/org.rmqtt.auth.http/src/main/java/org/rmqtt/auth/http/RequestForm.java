@@ -10,20 +10,22 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import org.rmqtt.api.config.InvalidSettingException;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.support.Placeholder;
 import org.rmqtt.api.security.support.Template;
 
 /** How one of the two requests is made. Immutable. */
 final class RequestForm {
-    private static final Pattern PLACEHOLDERS = Pattern.compile("%[ucarPAt]");
+    /** A {@code %} inside a longer header value is text, as in an API key. */
+    private static final Pattern PLACEHOLDER_IN_HEADER = Pattern.compile("\\$\\{[\\w.]+}|(?:^| )%[A-Za-z]$");
 
     /** The HTTP client sets these; RMQTT's own file has one of them. */
     private static final List<String> OF_THE_CLIENT =
@@ -33,6 +35,7 @@ final class RequestForm {
 
     private final URI url;
     private final String method;
+    private final Template.Place place;
     private final boolean isJson;
     private final HttpRequest.Builder common;
     private final Map<String, Template> parameters = new TreeMap<>();
@@ -40,6 +43,7 @@ final class RequestForm {
     /** Reads the keys of a table; an {@link IllegalArgumentException} says what is wrong, and quotes no value. */
     RequestForm(String table, String address, String method, Map<String, Object> properties) {
         this.method = method.toUpperCase(Locale.ROOT);
+        place = table.equals("http_acl_req") ? Template.Place.AUTHORIZATION : Template.Place.AUTHENTICATION;
         try {
             url = HttpCalls.url(address.replaceFirst("#.*", ""));
             common = HttpRequest.newBuilder(url);
@@ -55,9 +59,9 @@ final class RequestForm {
                             + Base64.getEncoder()
                                     .encodeToString(url.getUserInfo().getBytes(UTF_8)));
         }
-        below("http_headers.", properties, headers::put);
-        below(table + ".headers.", properties, headers::put);
-        below(table + ".params.", properties, (name, value) -> parameters.put(name, new Template(value, PLACEHOLDERS)));
+        below("http_headers.", properties, (name, value) -> headers.put(name, constant(value)));
+        below(table + ".headers.", properties, (name, value) -> headers.put(name, constant(value)));
+        below(table + ".params.", properties, (name, value) -> parameters.put(name, Template.parse(value, place)));
         OF_THE_CLIENT.forEach(headers::remove);
         isJson = headers.getOrDefault(CONTENT_TYPE, "").toLowerCase(Locale.ROOT).contains("application/json");
         if (!isJson) {
@@ -84,18 +88,45 @@ final class RequestForm {
     private static void below(String prefix, Map<String, Object> properties, BiConsumer<String, String> taker) {
         properties.forEach((key, value) -> {
             if (key.startsWith(prefix)) {
-                taker.accept(key.substring(prefix.length()), value.toString());
+                try {
+                    taker.accept(key.substring(prefix.length()), value.toString());
+                } catch (IllegalArgumentException e) {
+                    throw new InvalidSettingException(key, key + ": " + e.getMessage());
+                }
             }
         });
     }
 
-    /** The request about a client; of {@code %P}, {@code %A} and {@code %t} those are empty that the map does not have. */
-    HttpRequest about(ClientInfo client, Map<String, String> more) {
+    private static String constant(String header) {
+        if (PLACEHOLDER_IN_HEADER.matcher(header).find()) {
+            throw new IllegalArgumentException("a header cannot contain a placeholder; send the value in params");
+        }
+        return header;
+    }
+
+    /** Whether the service gets the user name. */
+    boolean sendsUsername() {
+        return parameters.values().stream().anyMatch(template -> template.uses(Placeholder.USERNAME));
+    }
+
+    /** A missing value is sent as an empty string, and a list with commas between its items. */
+    private String valueOf(String placeholder, ClientInfo client, Map<Placeholder, String> more) {
+        String value = place == Template.Place.AUTHORIZATION
+                ? Template.verifiedValueOf(placeholder, client)
+                : Template.valueOf(placeholder, client);
+        if (value != null) {
+            return value;
+        }
+        List<String> list = Template.listOf(placeholder, client);
+        return list != null ? String.join(",", list) : more.getOrDefault(Placeholder.of(placeholder), "");
+    }
+
+    /** The request about a client. {@code more} has the values that belong to this request, such as the password. */
+    HttpRequest about(ClientInfo client, Map<Placeholder, String> more) {
         JsonObject json = new JsonObject();
         StringJoiner form = new StringJoiner("&");
         parameters.forEach((name, template) -> {
-            String value = template.fill(placeholder -> Objects.requireNonNullElse(
-                    Template.valueOf(placeholder, client), more.getOrDefault(placeholder, "")));
+            String value = template.fill(placeholder -> valueOf(placeholder, client, more));
             json.addProperty(name, value);
             form.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value, UTF_8));
         });

@@ -28,6 +28,7 @@ import org.rmqtt.api.overload.ClientSource;
 import org.rmqtt.api.overload.FairSlots;
 import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.support.Placeholder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,28 +104,39 @@ final class Service {
                 config.circuit__breaker_failures(), ConfigValues.parseDuration(config.circuit__breaker_pause()));
     }
 
-    /** Completes with what the answer means, or with {@code ifError} if there is none that can be used. */
+    /** Whether the service gets the user name. */
+    boolean seesUsername() {
+        return form.sendsUsername();
+    }
+
+    /**
+     * Completes with what the answer means.
+     *
+     * @param ifError the result if there is no answer. Its argument is true if the service has answered, but {@code meaning} has failed
+     */
     <T> CompletionStage<T> ask(
-            ClientInfo client, Map<String, String> more, Function<Answer, T> meaning, Supplier<T> ifError) {
+            ClientInfo client,
+            Map<Placeholder, String> more,
+            Function<Answer, T> meaning,
+            Function<Boolean, T> ifError) {
         PendingResult<T> result = new PendingResult<>();
         int bytes = more.values().stream().mapToInt(String::length).sum();
         Question question = new Question(client.source(), bytes, () -> form.about(client, more), result);
         tally.open().increment();
-        question.response
-                .thenApply(response ->
-                        meaning.apply(Answer.of(response.statusCode(), response.headers(), response.body())))
-                .whenComplete((value, failure) -> {
-                    tally.open().decrement();
-                    if (question.response.isCancelled()) {
-                        // not ifError: that may allow, and a client must not skip its check by closing its output
-                        result.cancel(false);
-                    } else if (failure == null) {
-                        result.complete(value);
-                    } else {
-                        report(failure.getCause());
-                        result.complete(ifError.get());
-                    }
-                });
+        CompletableFuture<Answer> answer = question.response.thenApply(
+                response -> Answer.of(response.statusCode(), response.headers(), response.body()));
+        answer.thenApply(meaning).whenComplete((value, failure) -> {
+            tally.open().decrement();
+            if (question.response.isCancelled()) {
+                // not ifError: that may allow, and a client must not skip its check by closing its output
+                result.cancel(false);
+            } else if (failure == null) {
+                result.complete(value);
+            } else {
+                report(failure.getCause());
+                result.complete(ifError.apply(!answer.isCompletedExceptionally()));
+            }
+        });
         enqueue(question);
         return result;
     }

@@ -16,7 +16,12 @@ class HttpCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             http_auth_req.params.user | %u |
+            http_auth_req.params.key | hidden%2F%C3%A9 |
+            http_auth_req.params.key | hidden%z | http_auth_req.params.key: unknown placeholder %z
+            http_auth_req.params.topic | %t | has no value in an authentication request
             http_headers.X-Key | hidden |
+            http_headers.X-Key | hid%den%u |
+            http_headers.X-User | ${username} | cannot contain a placeholder
             http_acl_req.params.topic | %t | requires http_acl_req.url
             http_headers.X Key | hidden | invalid in HTTP
             tls.ca | absent | no such file

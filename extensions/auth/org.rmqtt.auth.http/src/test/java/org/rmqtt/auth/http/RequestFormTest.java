@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
 
 class RequestFormTest {
     @ParameterizedTest
@@ -18,6 +20,15 @@ class RequestFormTest {
     })
     void acceptsEveryHostAndShowsNoSecret(String url, String shown) {
         assertThat(new RequestForm("http_auth_req", url, "post", Map.of())).hasToString(shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http_auth_req, ada", "http_acl_req, ''"})
+    void onlyTheAuthenticationRequestGetsAnUnverifiedName(String table, String sent) {
+        ClientInfo client = AnswerTest.CLIENT.with(new AuthDecision.Allow(false).withUnverifiedUsername());
+        RequestForm form = new RequestForm(table, "http://auth/", "get", Map.of(table + ".params.v", "%u;%N;%C"));
+
+        assertThat(form.about(client, Map.of()).uri().getQuery()).isEqualTo("v=" + sent + ";test/tcp;");
     }
 
     @Test
