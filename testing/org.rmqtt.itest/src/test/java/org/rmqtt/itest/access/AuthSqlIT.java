@@ -33,9 +33,10 @@ class AuthSqlIT {
     private static final String SCHEMA = """
         CREATE TABLE users (username varchar(50), password_hash varchar(200), is_superuser boolean, tenant varchar(50));
         INSERT INTO users VALUES ('ada', '%1$s', false, 'acme'), ('root', '%1$s', true, null), ('plain', 'right', false, null),
-            ('deleted', '%1$s', false, null), ('changed', '%1$s', false, null);
+            ('deleted', '%1$s', false, null), ('changed', '%1$s', false, null), ('bob', '%1$s', false, 'acme');
         CREATE TABLE acl (username varchar(50), position int, permission varchar(5), action varchar(9), topic varchar(99));
-        INSERT INTO acl VALUES ('ada', 2, 'allow', 'all', 'own/${clientid}/#'), ('ada', 1, 'deny', 'publish', 'own/+/locked');
+        INSERT INTO acl VALUES ('ada', 2, 'allow', 'all', 'own/${clientid}/#'), ('ada', 1, 'deny', 'publish', 'own/+/locked'),
+            ('ada', 3, 'allow', 'all', '${attr.tenant}/x');
         """;
 
     @TempDir
@@ -166,9 +167,14 @@ class AuthSqlIT {
             for (String name : List.of("eve", "ADA", "ada ", "' OR '1'='1", "ada\\", "plain")) {
                 assertThat(code(broker, name, "right")).as(name).isIn(BAD_CREDENTIALS, NOT_AUTHORIZED);
             }
+            try (Peer bob = connect(broker, "b", "bob", "right")) {
+                assertThat(bob.subscribe(Props.none(), 0, "acme/y", "other/x"))
+                        .as("rmqtt-acl decides for a user without rows")
+                        .containsExactly(0, NOT_AUTHORIZED);
+            }
             try (Peer ada = connect(broker, "a", "ada", "right");
                     Peer root = connect(broker, "r", "root", "right")) {
-                assertThat(ada.subscribe(Props.none(), 0, "own/a/x", "own/b/x", "acme/x", "other/x"))
+                assertThat(ada.subscribe(Props.none(), 0, "own/a/x", "own/b/x", "acme/x", "acme/y"))
                         .containsExactly(0, NOT_AUTHORIZED, 0, NOT_AUTHORIZED);
                 assertThat(ada.publish("own/a/locked", 1, "")).isEqualTo(NOT_AUTHORIZED);
                 assertThat(root.publish("anything", 1, "")).isEqualTo(NOBODY_SUBSCRIBES);
@@ -205,6 +211,11 @@ class AuthSqlIT {
                 assertThat(ada.subscribe(Props.none(), 0, "own/a/x", "unlisted"))
                         .containsExactly(0, NOT_AUTHORIZED);
             }
+            broker.secure(PLUGIN, settings.replace("SELECT *", "SELECT password_hash"));
+            until("the new pool has a connection", () -> code(broker, "ada", "wrong") == BAD_CREDENTIALS);
+            assertThat(code(broker, "ADA", "right"))
+                    .as("without the column username")
+                    .isEqualTo(BAD_CREDENTIALS);
             assertThat(broker.output()).doesNotContain("db-secret");
         }
     }

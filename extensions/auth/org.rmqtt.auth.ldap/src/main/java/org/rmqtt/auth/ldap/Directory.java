@@ -40,7 +40,7 @@ final class Directory {
 
     private final LdapConfig config;
     private final DN base;
-    private final Filter restriction;
+    private final UserFilter restriction;
     private final String[] wanted;
 
     /** Takes settings that {@link LdapCheck} has accepted. */
@@ -48,12 +48,10 @@ final class Directory {
         this.config = config;
         try {
             base = new DN(config.base__dn());
-            restriction = config.filter().isBlank()
-                    ? Filter.createPresenceFilter("objectClass")
-                    : Filter.create(config.filter());
         } catch (LDAPException e) {
-            throw new IllegalArgumentException("base_dn or filter is not valid: " + e.getMessage(), e);
+            throw new IllegalArgumentException("base_dn is not valid: " + e.getMessage(), e);
         }
+        restriction = new UserFilter(config.filter());
         wanted = Stream.concat(Stream.of(config.username__attribute(), MEMBER_OF), Arrays.stream(config.attributes()))
                 .toArray(String[]::new);
     }
@@ -67,13 +65,13 @@ final class Directory {
             if (refusal != null) {
                 return refusal;
             }
-            Entry user = find(connection, dn, SearchScope.BASE, username);
+            Entry user = find(connection, dn, SearchScope.BASE, client);
             return user == null
                     ? AuthDecision.stranger(client)
                     : new AuthDecision.Allow(false, grant(connection, user));
         }
         connection.bind(config.bind__dn(), config.bind__password());
-        Entry user = find(connection, base.toString(), SearchScope.SUB, username);
+        Entry user = find(connection, base.toString(), SearchScope.SUB, client);
         if (user == null) {
             return AuthDecision.stranger(client);
         }
@@ -100,12 +98,17 @@ final class Directory {
     }
 
     /** The one entry with exactly this name: LDAP ignores case and spaces, which rules do not. */
-    private Entry find(LDAPConnection connection, String dn, SearchScope scope, String username) throws LDAPException {
+    private Entry find(LDAPConnection connection, String dn, SearchScope scope, ClientInfo client)
+            throws LDAPException {
+        String username = client.username();
+        Filter filter = restriction.of(client);
+        if (filter == null) {
+            return null;
+        }
         SearchRequest request = new SearchRequest(
                 dn,
                 scope,
-                Filter.createANDFilter(
-                        Filter.createEqualityFilter(config.username__attribute(), username), restriction),
+                Filter.createANDFilter(Filter.createEqualityFilter(config.username__attribute(), username), filter),
                 wanted);
         request.setSizeLimit(2);
         List<SearchResultEntry> found = connection.search(request).getSearchEntries();

@@ -1,7 +1,6 @@
 package org.rmqtt.auth.ldap;
 
 import com.unboundid.ldap.sdk.DN;
-import com.unboundid.ldap.sdk.Filter;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.LDAPURL;
 import java.nio.file.Path;
@@ -39,11 +38,9 @@ final class LdapCheck implements SettingsCheck {
             }
         }
         try {
-            if (!settings.text("filter").isBlank()) {
-                Filter.create(settings.text("filter"));
-            }
-        } catch (LDAPException e) {
-            found.add(Finding.invalid("filter", "filter is not valid: " + e.getMessage()));
+            var _ = new UserFilter(settings.text("filter"));
+        } catch (IllegalArgumentException e) {
+            found.add(Finding.invalid("filter", String.valueOf(e.getMessage())));
         }
         return found.stream().distinct().toList();
     }

@@ -38,7 +38,8 @@ import org.rmqtt.api.config.Takes;
 
     @AttributeDefinition(
             name = "filter",
-            description = "An additional search filter for users, such as `(objectClass=person)`.",
+            description =
+                    "An additional search filter for users, such as `(objectClass=person)`. It may contain placeholders.",
             required = false)
     String filter() default "";
 

@@ -24,6 +24,8 @@ class LdapCheckTest {
             base_dn | plant | not a valid DN
             group_base_dn | groups | not a valid DN
             filter | (&(a=b) | filter is not valid
+            filter | (&(host=%c)(load=100%)) |
+            filter | (host=${client}) | unknown placeholder ${client}
             bind_password | hidden | must be set together
             starttls | true | already uses TLS
             tls.ca | absent | no such file

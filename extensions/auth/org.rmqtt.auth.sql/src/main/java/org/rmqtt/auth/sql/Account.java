@@ -17,15 +17,18 @@ import org.rmqtt.support.hash.HashKind;
  *
  * @param row the result of {@code auth_query}
  * @param rules the result of {@code acl_query}
+ * @param verifiesName whether the row belongs to the user name, and was not only found by something else, such as the client id
  */
-record Account(Map<String, String> row, List<Map<String, String>> rules) {
+record Account(Map<String, String> row, List<Map<String, String>> rules, boolean verifiesName) {
+    static final String USERNAME = "username";
+
     private static final String HASH = "password_hash";
     private static final String SUPERUSER = "is_superuser";
     private static final Set<String> TRUE = Set.of("true", "1");
 
     /** A database may compare names without regard to case or trailing spaces, which rules do not. */
     boolean isNamed(String username) {
-        return row.getOrDefault("username", username).equals(username);
+        return row.getOrDefault(USERNAME, username).equals(username);
     }
 
     /** Takes as long as the hash says; an {@link IllegalArgumentException} says why the hash cannot be used. */
@@ -40,15 +43,20 @@ record Account(Map<String, String> row, List<Map<String, String>> rules) {
 
     /** An {@link IllegalArgumentException} says which rule is wrong. */
     AuthDecision.Allow allow(ClientInfo client, boolean disconnect, long deadlineMillis) {
+        AuthDecision.Allow allow = new AuthDecision.Allow(
+                TRUE.contains(row.getOrDefault(SUPERUSER, "")), grantOf(row).withDeadline(deadlineMillis));
+        return Grants.withAcl(
+                verifiesName || !client.claimsName() ? allow : allow.withUnverifiedUsername(),
+                rules.stream().map(Account::entry).toList(),
+                client,
+                disconnect);
+    }
+
+    /** The attributes in a result of {@code auth_query}. */
+    static Grant grantOf(Map<String, String> row) {
         Map<String, String> attributes = new HashMap<>(row);
         attributes.remove(HASH);
-        return new AuthDecision.Allow(
-                TRUE.contains(row.getOrDefault(SUPERUSER, "")),
-                new Grant(
-                                attributes,
-                                Grant.NEVER,
-                                Grants.rules(rules.stream().map(Account::entry).toList(), client, disconnect))
-                        .withDeadline(deadlineMillis));
+        return new Grant(attributes, Grant.NEVER, List.of());
     }
 
     /** A row as an entry of RMQTT's {@code acl} list. A value that cannot be converted stays, and is reported there. */

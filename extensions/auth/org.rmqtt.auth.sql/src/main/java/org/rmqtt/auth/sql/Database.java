@@ -18,6 +18,7 @@ import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.http.AnyAddressSockets;
+import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 
 /** A pool of connections, and the queries that are run on them. Thread-safe. */
@@ -27,6 +28,9 @@ final class Database implements AutoCloseable {
     /** Null if users have no rules of their own. */
     private final Query aclQuery;
 
+    /** MariaDB's default collations ignore case and trailing spaces, so only the row can show that a name is exact. */
+    private final boolean requiresUsernameColumn;
+
     private final Duration timeout;
     private final HikariDataSource pool;
     private volatile boolean isUnreachable;
@@ -35,6 +39,7 @@ final class Database implements AutoCloseable {
     Database(SqlConfig config) {
         authQuery = Query.parse("auth_query", config.auth__query());
         aclQuery = config.acl__query().isBlank() ? null : Query.parse("acl_query", config.acl__query());
+        requiresUsernameColumn = config.url().startsWith("jdbc:mariadb:") && authQuery.usesUsername();
         timeout = ConfigValues.parseDuration(config.timeout());
         HikariConfig settings = new HikariConfig();
         settings.setDataSource(source(config.url()));
@@ -122,10 +127,20 @@ final class Database implements AutoCloseable {
             if (rows.size() > 1) {
                 throw new IllegalArgumentException("auth_query returned more than one row");
             }
-            return rows.isEmpty()
-                    ? null
-                    : new Account(
-                            rows.get(0), aclQuery == null ? List.of() : aclQuery.run(connection, client, timeout));
+            if (rows.isEmpty()) {
+                return null;
+            }
+            Map<String, String> row = rows.get(0);
+            boolean hasName = row.containsKey(Account.USERNAME);
+            if (requiresUsernameColumn && !hasName) {
+                throw new IllegalArgumentException("auth_query must return the column username, because MariaDB ignores"
+                        + " case and trailing spaces when it compares names");
+            }
+            ClientInfo found = client.with(new AuthDecision.Allow(false, Account.grantOf(row)));
+            return new Account(
+                    row,
+                    aclQuery == null ? List.of() : aclQuery.run(connection, found, timeout),
+                    hasName || authQuery.usesUsername());
         }
     }
 

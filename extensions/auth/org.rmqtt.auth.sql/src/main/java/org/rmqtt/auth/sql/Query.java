@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.support.Placeholder;
 import org.rmqtt.api.security.support.Template;
 
 /**
@@ -27,23 +29,38 @@ record Query(String key, String sql, List<String> placeholders) {
 
     private static final int MAX_VALUE_CHARS = 65_535;
 
-    /** People quote placeholders, as they would a value. */
-    private static final Pattern PLACEHOLDER =
-            Pattern.compile("'(" + Template.OF_CLIENT + ")'|(" + Template.OF_CLIENT + ")");
+    /**
+     * People quote placeholders, as they would a value. SQL has its own uses for {@code %}, so a short placeholder counts only as a whole
+     * string that is no LIKE pattern, or after {@code =}.
+     */
+    private static final Pattern PLACEHOLDER = Pattern.compile("(?i)(?<pattern>like\\s*['\"]%[a-z]['\"])"
+            + "|(?<quote>['\"])(?<quoted>\\$\\{[^}$%]*}|%[a-z])\\k<quote>"
+            + "|\\$\\{[^}]*}?|(?<==\\s{0,16})%[a-z]\\b");
 
     static Query parse(String key, String text) {
+        Template.Place place = key.equals("acl_query") ? Template.Place.ACCOUNT : Template.Place.LOGIN;
         List<String> placeholders = new ArrayList<>();
-        String sql = PLACEHOLDER.matcher(text).replaceAll(found -> {
-            placeholders.add(found.group(1) == null ? found.group(2) : found.group(1));
-            return "?";
-        });
-        if (sql.contains("${")) {
-            throw new IllegalArgumentException(
-                    key + " has an unknown placeholder; expected ${username}, ${clientid}, ${ipaddr} or ${protocol}");
+        Matcher found = PLACEHOLDER.matcher(text);
+        try {
+            String sql = found.replaceAll(match -> Matcher.quoteReplacement(
+                    match.group("pattern") != null
+                            ? match.group()
+                            : Template.parse(Objects.requireNonNullElse(match.group("quoted"), match.group()), place)
+                                    .fill(placeholder -> {
+                                        placeholders.add(placeholder);
+                                        return "?";
+                                    })));
+            return new Query(key, sql, List.copyOf(placeholders));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
         }
-        return new Query(key, sql, List.copyOf(placeholders));
     }
 
+    boolean usesUsername() {
+        return placeholders.stream().anyMatch(placeholder -> Placeholder.of(placeholder) == Placeholder.USERNAME);
+    }
+
+    /** A missing value is null, which is bound as NULL. */
     List<String> parameters(ClientInfo client) {
         return placeholders.stream()
                 .map(placeholder -> Template.valueOf(placeholder, client))

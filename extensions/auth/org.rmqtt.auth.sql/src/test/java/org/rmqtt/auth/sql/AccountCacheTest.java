@@ -18,7 +18,7 @@ class AccountCacheTest {
         ClientInfo client = new ClientInfo("pump-7", "pump", MqttVersion.V5, false, null);
         long before = BrokerTime.millis();
 
-        Grant grant = new Account(Map.of(), List.of())
+        Grant grant = new Account(Map.of(), List.of(), true)
                 .allow(client, false, cache.deadlineMillis())
                 .grant();
 

@@ -28,6 +28,8 @@ class SqlCheckTest {
             url | jdbc:mariadb://user:hidden@db/plant | url must be
             auth_query | '' | auth_query is missing
             acl_query | SELECT ${user} | unknown placeholder
+            acl_query | SELECT 1 WHERE name = '%U' | unknown placeholder %U
+            auth_query | SELECT ${attr.site} | has no value
             url | jdbc:postgresql:plant?sslmode=hidden | option sslmode is not valid
             url | jdbc:postgresql:plant?connectTimeout=5s | option connectTimeout is not valid
             url | jdbc:postgresql:plant?password=hidden% | write % as %25
