@@ -29,7 +29,7 @@ final class ClaimRules {
                 expected.put(
                         key.substring(PREFIX.length()),
                         Arrays.stream(new ValueType.Choices().convert(value))
-                                .map(text -> new Template(text, Template.OF_CLIENT))
+                                .map(text -> Template.parse(text, Template.Place.LOGIN))
                                 .toList());
             }
         });

@@ -1,10 +1,15 @@
 package org.rmqtt.auth.jwt;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParseException;
+import com.google.gson.Strictness;
+import com.google.gson.ToNumberPolicy;
+import com.google.gson.reflect.TypeToken;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.jose4j.json.JsonUtil;
 import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.PublicJsonWebKey;
 import org.jose4j.jws.JsonWebSignature;
@@ -13,6 +18,14 @@ import org.jose4j.lang.JoseException;
 /** A text that has the form of a signed token. Nothing of it gets into a message. For one thread at a time. */
 final class Token {
     private static final Pattern FORM = Pattern.compile("[\\w-]++\\.[\\w-]++\\.[\\w-]*+");
+
+    /** Numbers keep their text, so that a rule compares what the issuer wrote. */
+    private static final Gson JSON = new GsonBuilder()
+            .setStrictness(Strictness.STRICT)
+            .setObjectToNumberStrategy(ToNumberPolicy.LAZILY_PARSED_NUMBER)
+            .create();
+
+    private static final TypeToken<Map<String, Object>> CLAIMS = new TypeToken<>() {};
 
     private final JsonWebSignature signature = new JsonWebSignature();
     private final String keyId;
@@ -52,9 +65,13 @@ final class Token {
 
     /** What it says, which counts once it has a {@linkplain #signer signer}. */
     Map<String, Object> claims() {
+        String payload = signature.getUnverifiedPayload().strip();
+        if (!payload.startsWith("{")) {
+            throw new IllegalArgumentException("the claims are not a JSON object");
+        }
         try {
-            return JsonUtil.parseJson(signature.getUnverifiedPayload());
-        } catch (JoseException e) {
+            return JSON.fromJson(payload, CLAIMS);
+        } catch (JsonParseException e) {
             throw new IllegalArgumentException("the claims are not a JSON object", e);
         }
     }
