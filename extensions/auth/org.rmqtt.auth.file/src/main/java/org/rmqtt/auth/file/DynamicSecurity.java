@@ -5,10 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.support.Template;
 
 /**
  * The content of Mosquitto's {@code dynamic-security.json}. Immutable.
@@ -18,6 +19,8 @@ import org.rmqtt.api.security.ClientInfo;
  * @param allowedByDefault what is allowed if no ACL matches
  */
 record DynamicSecurity(Map<String, Account> accounts, List<Role> anonymous, Set<Access> allowedByDefault) {
+    private static final Pattern NAME_LEVELS = Pattern.compile("(?<![^/])%[cu](?![^/])");
+
     enum Access {
         SEND,
         RECEIVE,
@@ -68,21 +71,15 @@ record DynamicSecurity(Map<String, Account> accounts, List<Role> anonymous, Set<
             if (isLiteral || !topic.contains("%")) {
                 return Optional.of(this);
             }
-            StringJoiner filled = new StringJoiner("/");
-            for (String level : topic.split("/", -1)) {
-                boolean isPlaceholder = level.equals("%c") || level.equals("%u");
-                String name = level.equals("%c") ? client.clientId() : client.username();
-                if (!isPlaceholder) {
-                    filled.add(level);
-                } else if (name != null && !Topics.hasWildcard(name) && !name.contains("/") && !name.startsWith("$")) {
-                    filled.add(name);
-                } else if (name == null || allows) {
-                    return Optional.empty();
-                } else {
-                    filled.add("+");
+            String filled = new Template(topic, NAME_LEVELS).fill(placeholder -> {
+                String name =
+                        allows ? Template.verifiedValueOf(placeholder, client) : Template.valueOf(placeholder, client);
+                if (name == null || (Template.isLevel(name) && !name.startsWith("$"))) {
+                    return name;
                 }
-            }
-            return Optional.of(new Acl(access, false, filled.toString(), allows));
+                return allows ? null : "+";
+            });
+            return Optional.ofNullable(filled).map(filter -> new Acl(access, false, filter, allows));
         }
     }
 
