@@ -2,7 +2,7 @@
 import { contains } from "./network.js";
 
 const TOKEN = /"(?:[^"\\]|\\.)*"|'[^']*'|[\w+-]+|\S/g;
-const PLACEHOLDER = /%[cu]|\$\{/;
+const PLACEHOLDER = /%[A-Za-z]|\$\{/;
 const WHO_KEY = /^(user|password|superuser|clientid|ipaddr|protocol|attr\..+)$/;
 const ACTIONS = {
   connect: ["connect"],

@@ -40,7 +40,7 @@ public interface KeyCatalog {
         return isSecret(key)
                 || items.anyMatch(
                         item -> String.valueOf(item).matches("(?s)\\s*(?:[\\w+.:-]+://.*[@?].*|jdbc:.*[;(].*)"))
-                || key.contains("_req.params.") && !text.matches("(?:%\\w)*")
+                || key.contains("_req.params.") && !text.matches("(?:%\\w|\\$\\{[\\w.]+})*")
                 || key.matches("bridges\\.\\d+\\.servers?") && text.contains("@")
                 || key.matches("bridges\\.\\d+\\.server") && text.contains("?")
                 || key.matches("bridges\\.\\d+\\.url") && text.matches("(?s).*[@?;].*");

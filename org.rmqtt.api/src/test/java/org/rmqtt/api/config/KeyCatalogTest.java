@@ -17,6 +17,7 @@ class KeyCatalogTest {
             url | jdbc:postgresql://a/db | false
             http_auth_req.params.api_key | k | true
             http_auth_req.params.user | %u | false
+            http_auth_req.params.user | ${username} | false
             bridges.0.properties.sasl.oauthbearer.config | principal=a | true
             bridges.0.properties.linger.ms | 5 | false
             rules | ['allow', 'all', 'publish', ['http://a/?']] | false

@@ -27,7 +27,7 @@ final class CfgFile {
     private static final String FILE_NAME = "felix.fileinstall.filename";
     private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
     private static final Pattern HIGH_BYTES = Pattern.compile("[\\x80-\\xFF]+");
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}]+)}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^${}]+|\\$)}");
     private static final Pattern ESCAPED_PLACEHOLDER = Pattern.compile("\\$\\\\\\{([^{}\\\\]+)\\\\?}");
 
     private CfgFile() {}

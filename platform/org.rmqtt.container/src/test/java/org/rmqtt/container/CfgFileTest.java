@@ -34,6 +34,7 @@ class CfgFileTest {
     void thePlaceholdersOfTheBrokerSurvive() throws IOException {
         assertThat(read("a = x/${username}/#\nb = ${karaf.etc}/${clientid}", Map.of("a", "x//#", "b", "/etc/")))
                 .isEqualTo(Map.of("a", "x/${username}/#", "b", "/etc/${clientid}"));
+        assertThat(read("a = ${$}x/${username}", Map.of("a", "x/"))).isEqualTo(Map.of("a", "${$}x/${username}"));
     }
 
     @Test
