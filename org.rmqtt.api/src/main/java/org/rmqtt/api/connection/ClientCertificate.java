@@ -13,17 +13,23 @@ import java.util.Map;
  *     empty
  * @param spiffeId the SPIFFE ID, such as {@code spiffe://example.org/device/7}; null unless that is the only URI among the subject
  *     alternative names
+ * @param fingerprint the SHA-256 hash of the certificate in lower-case hex, or null if it is not known
  */
 public record ClientCertificate(
-        String commonName, String subjectDn, String subject, Map<String, String> details, String spiffeId) {
+        String commonName,
+        String subjectDn,
+        String subject,
+        Map<String, String> details,
+        String spiffeId,
+        String fingerprint) {
     /** The details are copied. */
     public ClientCertificate {
         details = Map.copyOf(details);
     }
 
-    /** Without a SPIFFE ID. */
+    /** Without a SPIFFE ID and a fingerprint. */
     public ClientCertificate(String commonName, String subjectDn, String subject, Map<String, String> details) {
-        this(commonName, subjectDn, subject, details, null);
+        this(commonName, subjectDn, subject, details, null, null);
     }
 
     /** With the same text as {@code subject} and {@code subjectDn}. */

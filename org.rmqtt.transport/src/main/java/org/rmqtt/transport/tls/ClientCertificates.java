@@ -1,9 +1,12 @@
 package org.rmqtt.transport.tls;
 
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +46,16 @@ public final class ClientCertificates {
                 subject,
                 SubjectNames.of(certificate.getSubjectX500Principal()),
                 withDetails ? details(certificate) : Map.of(),
-                spiffeId(certificate));
+                spiffeId(certificate),
+                fingerprint(certificate));
+    }
+
+    private static String fingerprint(X509Certificate certificate) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("cannot hash a client certificate", e);
+        }
     }
 
     /** An X.509-SVID has exactly one URI. With several, the identity is ambiguous, so there is none. */
