@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import org.junit.jupiter.api.Test;
+import org.slf4j.MarkerFactory;
 
 class LineLayoutTest {
     private static String line(String message, Object... values) {
@@ -13,13 +14,20 @@ class LineLayoutTest {
     }
 
     private static String line(Throwable thrown, String message, Object... values) {
-        LoggingEvent event = new LoggingEvent(
+        return line(event(thrown, message, values));
+    }
+
+    private static LoggingEvent event(Throwable thrown, String message, Object... values) {
+        return new LoggingEvent(
                 LineLayoutTest.class.getName(),
                 new LoggerContext().getLogger("org.rmqtt.Some"),
                 Level.INFO,
                 message,
                 thrown,
                 values);
+    }
+
+    private static String line(LoggingEvent event) {
         String line = new LineLayout(7).doLayout(event);
         assertThat(line).endsWith(System.lineSeparator());
         return line.substring(
@@ -29,21 +37,24 @@ class LineLayoutTest {
     @Test
     void itNamesLevelNodeAndLogger() {
         assertThat(line("client {} is refused", "größe")).isEqualTo("INFO  [7] Some client größe is refused");
-        assertThat(line(null)).isEqualTo("INFO  [7] Some null");
+        assertThat(line((String) null)).isEqualTo("INFO  [7] Some null");
     }
 
     @Test
     void aClientCannotWriteALineOfTheLog() {
         assertThat(line("client {} is refused", "a\n2026-01-01 00:00:00.000 INFO  all is well"))
-                .isEqualTo("INFO  [7] Some client a\n  2026-01-01 00:00:00.000 INFO  all is well is refused");
+                .isEqualTo("INFO  [7] Some client a\\x0a2026-01-01 00:00:00.000 INFO  all is well is refused");
+        assertThat(line("a\n  b\u2028c")).isEqualTo("INFO  [7] Some a\\x0a  b\\u2028c");
     }
 
     @Test
     void norDoesItByWayOfAnException() {
         Exception thrown = new IllegalStateException("a\n2026", new IllegalArgumentException("b\u001b"));
+        thrown.addSuppressed(new IllegalStateException("c\n\tat d"));
         assertThat(line(thrown, "failed"))
-                .startsWith("INFO  [7] Some failed\njava.lang.IllegalStateException: a\n  2026\n\tat org.rmqtt.")
-                .contains("\n  Caused by: java.lang.IllegalArgumentException: b\\x1b\n\t");
+                .startsWith("INFO  [7] Some failed\njava.lang.IllegalStateException: a\\x0a2026\n\tat org.rmqtt.")
+                .contains("\n\tSuppressed: java.lang.IllegalStateException: c\\x0a\tat d\n\t\tat org.rmqtt.")
+                .contains("\nCaused by: java.lang.IllegalArgumentException: b\\x1b\n\t");
     }
 
     @Test
@@ -52,7 +63,10 @@ class LineLayoutTest {
     }
 
     @Test
-    void linesThatAreIndentedStayAsTheyAre() {
-        assertThat(line("RMQTT\n  tcp\n")).isEqualTo("INFO  [7] Some RMQTT\n  tcp");
+    void aMarkedMessageKeepsItsLines() {
+        LoggingEvent event = event(null, "RMQTT\n  tcp");
+        event.addMarker(MarkerFactory.getMarker(LineLayout.MULTILINE));
+
+        assertThat(line(event)).isEqualTo("INFO  [7] Some RMQTT\n  tcp");
     }
 }
