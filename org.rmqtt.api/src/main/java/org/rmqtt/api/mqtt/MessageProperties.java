@@ -44,6 +44,35 @@ public record MessageProperties(
         return expirySeconds != NO_EXPIRY;
     }
 
+    /** Whether one of the strings has a character that {@link Topics#hasControl} finds. */
+    public boolean hasControl() {
+        for (int i = 0; i < userProperties.size(); i++) {
+            UserProperty user = userProperties.get(i);
+            if (Topics.hasControl(user.name()) || Topics.hasControl(user.value())) {
+                return true;
+            }
+        }
+        return (contentType != null && Topics.hasControl(contentType))
+                || (responseTopic != null && Topics.hasControl(responseTopic));
+    }
+
+    /** The same properties with spaces for such characters. A Response Topic that has one is removed. */
+    public MessageProperties withoutControl() {
+        if (!hasControl()) {
+            return this;
+        }
+        return new MessageProperties(
+                payloadIsUtf8,
+                expirySeconds,
+                contentType == null ? null : Topics.replaceControl(contentType, ' '),
+                responseTopic == null || Topics.hasControl(responseTopic) ? null : responseTopic,
+                correlationData,
+                userProperties.stream()
+                        .map(user -> new UserProperty(
+                                Topics.replaceControl(user.name(), ' '), Topics.replaceControl(user.value(), ' ')))
+                        .toList());
+    }
+
     /** The same properties with another lifetime in seconds, or {@link #NO_EXPIRY}. */
     public MessageProperties withExpiry(long seconds) {
         return seconds == expirySeconds

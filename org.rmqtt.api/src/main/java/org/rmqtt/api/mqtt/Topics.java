@@ -58,8 +58,28 @@ public final class Topics {
      * (section 1.5.4). Many clients close their connection on such a topic.
      */
     public static boolean hasControl(String text) {
-        return text.codePoints()
-                .anyMatch(c -> Character.isISOControl(c) || (c & 0xFFFE) == 0xFFFE || c >= 0xFDD0 && c <= 0xFDEF);
+        for (int i = 0; i < text.length(); ) {
+            int codePoint = text.codePointAt(i);
+            if (isControl(codePoint)) {
+                return true;
+            }
+            i += Character.charCount(codePoint);
+        }
+        return false;
+    }
+
+    /** The string with a replacement for each character that {@link #hasControl} finds. */
+    public static String replaceControl(String text, char replacement) {
+        if (!hasControl(text)) {
+            return text;
+        }
+        StringBuilder replaced = new StringBuilder(text.length());
+        text.codePoints().forEach(c -> replaced.appendCodePoint(isControl(c) ? replacement : c));
+        return replaced.toString();
+    }
+
+    private static boolean isControl(int c) {
+        return Character.isISOControl(c) || (c & 0xFFFE) == 0xFFFE || (c >= 0xFDD0 && c <= 0xFDEF);
     }
 
     /** Whether the filter has a {@code +} or {@code #}. */

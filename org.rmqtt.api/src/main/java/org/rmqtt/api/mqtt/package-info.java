@@ -5,7 +5,7 @@
  * implements anything of this package.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 package org.rmqtt.api.mqtt;
 
 import org.osgi.annotation.bundle.Export;

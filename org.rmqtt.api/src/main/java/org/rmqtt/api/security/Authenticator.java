@@ -36,6 +36,14 @@ public interface Authenticator {
     }
 
     /**
+     * Whether an MQTT 3 client may send a password without a user name, which [MQTT3-3.1.2-22] forbids. The broker closes such a
+     * connection unless an authenticator returns true. That one should also override {@link #looksAtAnonymous}.
+     */
+    default boolean acceptsPasswordWithoutUsername() {
+        return false;
+    }
+
+    /**
      * Looks at a connected client again, since some authenticator has changed. Who is denied is disconnected.
      *
      * @param letIn whether this authenticator has let the client in

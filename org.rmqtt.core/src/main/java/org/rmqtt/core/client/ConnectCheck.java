@@ -31,6 +31,10 @@ final class ConnectCheck {
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
                     "the client id is longer than " + policy.limits().maxClientIdLength() + " characters");
         }
+        Refusal invalidName = ClientNames.refusal(connect.clientId(), connect.username(), policy);
+        if (invalidName != null) {
+            return invalidName;
+        }
         if (connect.clientId().isEmpty() && !mayBeAssigned()) {
             return new Refusal(
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,

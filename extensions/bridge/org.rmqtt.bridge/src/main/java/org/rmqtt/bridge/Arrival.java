@@ -78,7 +78,7 @@ public final class Arrival {
 
     /** It has come by MQTT, with these properties in place of headers. */
     public void byMqtt(MessageProperties its, String username, String server) {
-        properties = its;
+        properties = its.withoutControl();
         origin = new Origin(origin.kind(), origin.nodeId(), origin.clientId(), username, server);
     }
 

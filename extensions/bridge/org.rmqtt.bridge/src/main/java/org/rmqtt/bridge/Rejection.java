@@ -98,7 +98,7 @@ record Rejection(Message message, boolean isIncoming, int entry, String localTop
                 message.payload(),
                 QoS.AT_LEAST_ONCE,
                 false,
-                with(message.properties(), MessageProperties.NO_EXPIRY, users),
+                with(message.properties(), MessageProperties.NO_EXPIRY, users).withoutControl(),
                 with(message.origin(), Origin.Kind.SYSTEM, node),
                 BrokerTime.millis());
     }

@@ -6,17 +6,13 @@ import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.transport.codec.wire.PacketReader;
-import org.rmqtt.transport.codec.wire.Violation;
 
-/** CONNECT of MQTT 3.1 and 3.1.1, section 3.1, behind the protocol level. */
+/** CONNECT of MQTT 3.1 and 3.1.1, section 3.1, behind the protocol level. The core checks [MQTT3-3.1.2-22], which depends on the authenticators. */
 final class ConnectV3Decoder {
     private ConnectV3Decoder() {}
 
     static Connect decode(PacketReader in, boolean isBridge) {
         ConnectHeader header = ConnectHeader.read(in);
-        if (header.hasPassword() && !header.hasUsername()) {
-            throw Violation.malformed("[MQTT3-3.1.2-22] the Password Flag is set without the User Name Flag");
-        }
         String clientId = in.string("Client Identifier");
         Will will = header.hasWill() ? will(in, header) : null;
         String username = header.hasUsername() && !isLeftOut(in) ? in.string("User Name") : null;

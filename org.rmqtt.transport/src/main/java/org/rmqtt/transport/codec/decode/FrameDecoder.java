@@ -41,7 +41,7 @@ public final class FrameDecoder {
      *
      * @param maxPacketSize the largest packet in bytes, fixed header included
      * @param maxTopicAliases the greatest topic alias that the client may use
-     * @param takesControl whether topics may have control characters and non-characters
+     * @param takesControl whether topics and message properties may have control characters and non-characters
      */
     public FrameDecoder(int maxPacketSize, int maxTopicAliases, boolean takesControl) {
         this.in = new PacketReader(takesControl);
@@ -192,6 +192,8 @@ public final class FrameDecoder {
         // the core refuses such a client id unless it is that of a granted link
         if (connect.clientId().startsWith(LinkIds.PREFIX)) {
             maxPacketSize = LinkIds.maxPacketSize(maxPacketSize);
+            // the other broker has accepted the message, and would retransmit it forever
+            in.replaceControlCharacters();
         }
         return connect;
     }

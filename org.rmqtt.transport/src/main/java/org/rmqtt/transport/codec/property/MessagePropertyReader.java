@@ -69,7 +69,7 @@ public final class MessagePropertyReader {
             if (userProperties == null) {
                 userProperties = new ArrayList<>(2);
             }
-            userProperties.add(PropertyReader.userProperty(in));
+            userProperties.add(new UserProperty(in.messageString("User Property name"), in.messageString("User Property value")));
             return;
         }
         long bit = 1L << property.id();
@@ -79,7 +79,7 @@ public final class MessagePropertyReader {
         switch (property) {
             case PAYLOAD_FORMAT_INDICATOR -> format = PropertyReader.flag(in, property);
             case MESSAGE_EXPIRY_INTERVAL -> expiry = in.unsignedInt(name);
-            case CONTENT_TYPE -> contentType = in.string(name);
+            case CONTENT_TYPE -> contentType = in.messageString(name);
             case RESPONSE_TOPIC -> responseTopic = responseTopic(in.topic(name));
             case CORRELATION_DATA -> correlationData = in.binary(name);
             case TOPIC_ALIAS -> topicAlias = in.unsignedShort(name);

@@ -76,7 +76,7 @@ public final class PropertyReader {
         }
     }
 
-    static UserProperty userProperty(PacketReader in) {
+    private static UserProperty userProperty(PacketReader in) {
         return new UserProperty(in.string("User Property name"), in.string("User Property value"));
     }
 

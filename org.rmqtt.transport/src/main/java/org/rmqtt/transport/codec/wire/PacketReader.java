@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.nio.charset.StandardCharsets;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.mqtt.Topics;
 
 /**
  * Reads the fields of one packet straight from the input and never beyond its end. One object serves all packets of a
@@ -28,11 +29,12 @@ public final class PacketReader {
     private String packet;
     private MqttVersion version;
     private byte[] scratch;
+    private boolean replacesControl;
 
     /**
      * A reader that waits for the first packet.
      *
-     * @param takesControl whether topics may have control characters and non-characters
+     * @param takesControl whether topics and message properties may have control characters and non-characters
      */
     public PacketReader(boolean takesControl) {
         this.takesControl = takesControl;
@@ -143,6 +145,16 @@ public final class PacketReader {
     public String string(String field) {
         int length = stringBytes(field);
         return length == 0 ? "" : toText(length, field, true);
+    }
+
+    /** A string among the properties of a message, which subscribers get as it is. */
+    public String messageString(String field) {
+        return replacesControl ? Topics.replaceControl(string(field), ' ') : topic(field);
+    }
+
+    /** From now on a {@link #messageString} gets spaces for the characters that would make it malformed. */
+    public void replaceControlCharacters() {
+        replacesControl = !takesControl;
     }
 
     /** A topic name or a topic filter. */

@@ -60,13 +60,20 @@ class ConnectV3DecoderTest {
         assertThat(connect.password()).isNull();
     }
 
+    @Test
+    void leavesAPasswordWithoutUserNameToTheCore() {
+        Connect connect = (Connect) Decoding.decodeFirst(packet(0x10, "MQTT", 4, 0x42, u16(0), "c", "secret"));
+
+        assertThat(connect.username()).isNull();
+        assertThat(connect.password()).asString().isEqualTo("secret");
+    }
+
     static Stream<Arguments> malformed() {
         return Stream.of(
                 arguments("MQTT3-3.1.2-3", "reserved flag", packet(0x10, "MQTT", 4, 3, u16(0), "c")),
                 arguments("MQTT3-3.1.2-13", "Will QoS without Will", packet(0x10, "MQTT", 4, 0x0A, u16(0), "c")),
                 arguments("MQTT3-3.1.2-14", "Will QoS 3", packet(0x10, "MQTT", 4, 0x1E, u16(0), "c", "t", "p")),
                 arguments("MQTT3-3.1.2-15", "Will Retain without Will", packet(0x10, "MQTT", 4, 0x22, u16(0), "c")),
-                arguments("MQTT3-3.1.2-22", "password only", packet(0x10, "MQTT", 4, 0x42, u16(0), "c", "secret")),
                 arguments("MQTT3-1.5.3-1", "client id not UTF-8", packet(0x10, "MQTT", 4, 2, u16(0), hex("0001 80"))),
                 arguments("MQTT3-1.5.3-2", "null in client id", packet(0x10, "MQTT", 4, 2, u16(0), "a\0b")),
                 arguments(

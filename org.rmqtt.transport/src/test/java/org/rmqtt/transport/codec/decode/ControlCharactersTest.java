@@ -18,7 +18,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.transport.codec.Bytes;
 
-/** Topics with characters that many clients close their connection for, MQTT 5.0 section 1.5.4. */
+/** Topics and properties with characters that many clients close their connection for, MQTT 5.0 section 1.5.4. */
 class ControlCharactersTest {
     private static final String TOPIC = "house/\u0007/door";
 
@@ -27,6 +27,13 @@ class ControlCharactersTest {
                 arguments("Topic Name", MqttVersion.V3_1_1, packet(0x30, TOPIC, raw("x"))),
                 arguments("Topic Name", MqttVersion.V5, packet(0x30, TOPIC, properties(), raw("x"))),
                 arguments("Response Topic", MqttVersion.V5, packet(0x30, "t", properties(0x08, TOPIC), raw("x"))),
+                arguments("Content Type", MqttVersion.V5, packet(0x30, "t", properties(0x03, TOPIC), raw("x"))),
+                arguments("User Property name", MqttVersion.V5, packet(0x30, "t", properties(0x26, TOPIC, "v"))),
+                arguments("User Property value", MqttVersion.V5, packet(0x30, "t", properties(0x26, "n", TOPIC))),
+                arguments(
+                        "User Property value",
+                        null,
+                        packet(0x10, "MQTT", 5, 6, u16(0), properties(), "c", properties(0x26, "n", TOPIC), "t", "p")),
                 arguments("Topic Filter", MqttVersion.V3_1_1, packet(0x82, u16(1), TOPIC, 0)),
                 arguments("Topic Filter", MqttVersion.V5, packet(0x82, u16(1), properties(), TOPIC, 0)),
                 arguments("Topic Filter", MqttVersion.V3_1_1, packet(0xA2, u16(1), TOPIC)),
@@ -67,10 +74,13 @@ class ControlCharactersTest {
     }
 
     @Test
-    void areNoMatterOutsideOfTopics() {
-        Publish publish = (Publish)
-                Decoding.decode(MqttVersion.V5, packet(0x30, "t", properties(0x03, "two\nlines"), raw("\u0001")));
+    void becomeSpacesInThePropertiesThatALinkForwards() {
+        FrameDecoder decoder = decoder(null, false);
+        Decoding.whole(decoder, packet(0x10, "MQTT", 5, 2, u16(0), properties(), "$link/site"));
 
-        assertThat(publish.properties().contentType()).isEqualTo("two\nlines");
+        Publish publish =
+                (Publish) Decoding.whole(decoder, packet(0x30, "t", properties(0x03, "two\nlines"), raw("\u0001")));
+
+        assertThat(publish.properties().contentType()).isEqualTo("two lines");
     }
 }

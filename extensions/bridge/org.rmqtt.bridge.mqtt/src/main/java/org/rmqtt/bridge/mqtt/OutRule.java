@@ -38,7 +38,7 @@ record OutRule(
         Boolean retain = entry.flag("remote.retain");
         return new OutRule(
                 Route.of(entry, syncs && !Boolean.FALSE.equals(retain)),
-                parcel -> topic.fill(parcel::value),
+                parcel -> topic.fill(name -> valueInTopic(parcel, name)),
                 its -> qos == null ? its : QoS.of(qos),
                 retain,
                 false,
@@ -69,5 +69,11 @@ record OutRule(
                         true,
                         shadows)
                 : this;
+    }
+
+    /** A control character in a publisher's name would make the other broker close the connection. */
+    private static String valueInTopic(Parcel parcel, String placeholder) {
+        String value = parcel.value(placeholder);
+        return placeholder.equals("clientid") || placeholder.equals("username") ? Topics.replaceControl(value, '_') : value;
     }
 }

@@ -34,6 +34,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.time.BrokerTime;
 import org.slf4j.Logger;
@@ -219,9 +220,9 @@ public final class SysTopic implements BrokerListener, PluginFigures {
         };
     }
 
-    /** A client identifier may have characters that a topic name must not have [MQTT5-3.3.2-2]. */
+    /** A client identifier may have characters that a topic name must not have [MQTT5-3.3.2-2], or that make subscribers disconnect. */
     private static String named(String clientId) {
-        return clientId.replace('+', '_').replace('#', '_');
+        return Topics.replaceControl(clientId, '_').replace('+', '_').replace('#', '_');
     }
 
     private void publish(String topic, Map<String, ?> payload) {

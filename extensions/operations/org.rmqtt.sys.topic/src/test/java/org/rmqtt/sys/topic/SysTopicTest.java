@@ -113,6 +113,11 @@ class SysTopicTest {
     }
 
     @Test
+    void aControlCharacterOfAStoredClientIdIsNotInTheTopic() {
+        assertThat(created("a\n").topic()).isEqualTo("$SYS/brokers/7/session/a_/created");
+    }
+
+    @Test
     void aChangeCountsForTheNextMessageAndAWrongOneChangesNothing() {
         assertThat(created("a").properties().expirySeconds()).isEqualTo(300);
 
