@@ -48,6 +48,8 @@ public final class Labels {
             ID,
             Trail.NAME);
 
+    private static final String USER_PROPERTIES = "remote.forward_user_properties";
+
     private static final List<String> KINDS = Arrays.stream(Origin.Kind.values())
             .map(kind -> kind.name().toLowerCase(Locale.ROOT))
             .toList();
@@ -55,12 +57,14 @@ public final class Labels {
 
     private final boolean withFrom;
     private final boolean withPublish;
+    private final boolean withUserProperties;
     private final Map<String, Placeholders> added = new LinkedHashMap<>();
 
     /** Those that an entry asks for. */
     public Labels(Table entry) {
         withFrom = entry.flag("remote.forward_all_from");
         withPublish = entry.flag("remote.forward_all_publish");
+        withUserProperties = !entry.declares(USER_PROPERTIES) || entry.flag(USER_PROPERTIES);
         Stream.of("remote.options.metadata", "remote.properties")
                 .forEach(key -> entry.below(key).forEach((name, text) -> added.put(name, new Placeholders(text))));
     }
@@ -85,6 +89,9 @@ public final class Labels {
         taker.accept(Trail.NAME, parcel.trail());
         properties(message, parcel.contentType(), taker);
         added.forEach((name, text) -> taker.accept(name, text.fill(parcel::value)));
+        if (!withUserProperties) {
+            return;
+        }
         for (UserProperty user : message.properties().userProperties()) {
             if (!OWN.contains(user.name().toLowerCase(Locale.ROOT)) && !added.containsKey(user.name())) {
                 taker.accept(user.name(), user.value());

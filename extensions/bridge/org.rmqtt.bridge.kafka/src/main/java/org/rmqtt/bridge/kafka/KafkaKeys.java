@@ -49,6 +49,7 @@ public final class KafkaKeys {
             keys = {
                 @Key(name = "entries.#.remote.forward_all_from", type = boolean.class, absent = "true"),
                 @Key(name = "entries.#.remote.forward_all_publish", type = boolean.class, absent = "true"),
+                @Key(name = "entries.#.remote.forward_user_properties", type = boolean.class, absent = "true"),
                 @Key(name = "entries.#.remote.topic", required = true, takes = @Takes(check = MessageTemplate.class)),
                 @Key(
                         name = "entries.#.remote.key",
