@@ -54,7 +54,7 @@ class AuthJwtIT {
     void aChangeThatLeavesNoKeyIsRefusedAndAnEditAppliesWhenItsFileArrives() throws Exception {
         broker.secure(PLUGIN, "hmac_secret = '" + "s".repeat(32) + "'");
         Api api = new Api(broker);
-        for (String change : List.of("{\"hmac_secret\": null}", "{\"jwks\": \"late.json\"}")) {
+        for (String change : List.of("{\"hmac_secret\": null}", "{\"jwks\": \"late.json\", \"allow_any_audience\": true}")) {
             assertThat(api.call("PUT", "/plugins/1/" + PLUGIN + "/config", change)
                             .status())
                     .as(change)
@@ -62,7 +62,7 @@ class AuthJwtIT {
         }
 
         int mark = broker.mark();
-        broker.plugin(PLUGIN, "jwks = 'late.json'\n");
+        broker.plugin(PLUGIN, "jwks = 'late.json'\nallow_any_audience = true\n");
         broker.awaitLine(mark, line -> line.contains("change rejected") && line.contains("late.json: file not found"));
         Files.writeString(broker.config().resolveSibling("late.json"), server.ask("jwks", ""));
         broker.awaitLine(mark, line -> line.contains("Applied the settings of " + PLUGIN));
@@ -81,16 +81,17 @@ class AuthJwtIT {
 
     @Test
     void secretsOfAnyLengthChangeWhileItRuns() throws Exception {
-        broker.secure(PLUGIN, "hmac_secret = 'rmqttsecret'");
+        broker.secure(PLUGIN, "hmac_secret = 'short'");
         for (String algorithm : List.of("HS256", "HS384", "HS512")) {
-            assertThat(login(server.token(algorithm, "rmqttsecret", HOUR, ""))).isZero();
+            assertThat(login(server.token(algorithm, "short", HOUR, ""))).isZero();
         }
         assertThat(login(server.token("none", "", HOUR, ""))).isEqualTo(NOT_AUTHORIZED);
         broker.secure(PLUGIN, "hmac_secret = 'b3RoZXI='\nhmac_base64 = true\nfrom = 'username'");
-        assertThat(code(broker, server.token("HS256", "rmqttsecret", HOUR, ""), null))
+        assertThat(code(broker, server.token("HS256", "short", HOUR, ""), null))
                 .isEqualTo(NOT_AUTHORIZED);
-        assertThat(code(broker, server.token("HS256", "other", HOUR, ""), null)).isZero();
-        broker.awaitLine(line -> line.contains("username=(a token)"));
+        assertThat(code(broker, server.token("HS256", "other", HOUR, "'sub': 'grace'"), null)).isZero();
+        broker.awaitLine(line -> line.contains("ClientConnected") && line.contains("username=grace"));
+        assertThat(broker.output()).doesNotContain("username=(a token)");
     }
 
     @Test
@@ -100,6 +101,18 @@ class AuthJwtIT {
                 .containsExactly(0, NOT_AUTHORIZED, NOT_AUTHORIZED, 0);
     }
 
+    /** [MQTT3-3.1.2-22] does not apply while the plug-in runs. The listener allows anonymous clients. */
+    @Test
+    void anMqtt3ClientSendsItsTokenWithoutAUserName() throws Exception {
+        broker.secure(PLUGIN, "hmac_secret = 'v3'");
+        List<Integer> codes = new ArrayList<>();
+        for (String password :
+                List.of(server.token("HS256", "v3", HOUR, ""), server.token("HS256", "other", HOUR, ""), "no token")) {
+            codes.add(code(broker.port(), Peer.of(4, "probe").credentials(null, password)));
+        }
+        assertThat(codes).containsExactly(0, 5, 5);
+    }
+
     @Test
     void aKeySetHasEveryAlgorithmAndIsReadAgainForANewKey() throws Exception {
         List<String> tokens = new ArrayList<>();
@@ -107,14 +120,14 @@ class AuthJwtIT {
                 List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA")) {
             tokens.add(server.token(algorithm, algorithm.startsWith("E") ? algorithm : "rsa", HOUR, ""));
         }
-        broker.secure(PLUGIN, "jwks = '" + server.url() + "/jwks.json'");
+        broker.secure(PLUGIN, "jwks = '" + server.url() + "/jwks.json'\nallow_any_audience = true");
         for (String token : tokens) {
             assertThat(login(token)).as(token).isZero();
         }
         assertThat(login(server.token("ES256", "newer", HOUR, ""))).isZero();
         assertThat(login(server.token("ES256", "foreign", HOUR, ""))).isEqualTo(NOT_AUTHORIZED);
         Files.writeString(broker.config().resolveSibling("keys.json"), server.ask("jwks", ""), StandardCharsets.UTF_16);
-        broker.secure(PLUGIN, "jwks = 'keys.json'");
+        broker.secure(PLUGIN, "jwks = 'keys.json'\nallow_any_audience = true");
         assertThat(login(tokens.get(0))).isZero();
     }
 
@@ -143,6 +156,7 @@ class AuthJwtIT {
         Files.writeString(file, server.ask("pem", "{'key': 'ES384'}") + server.ask("pem", "{'key': 'EdDSA'}"));
         broker.awaitLine(line -> line.contains("key.pem: 2 keys"));
         Files.delete(file);
+        new Api(broker).await("/alarms", answer -> answer.object().get("now").toString().contains("key.pem: file not found"));
         broker.awaitLine(line -> line.contains("key.pem: file not found; the previous keys remain"));
         assertThat(List.of(login(rsa), login(others.get(0)), login(others.get(1))))
                 .containsExactly(NOT_AUTHORIZED, 0, 0);
@@ -152,7 +166,7 @@ class AuthJwtIT {
     void claimsAreWhatIsExpected() throws Exception {
         broker.secure(
                 PLUGIN,
-                "hmac_secret = 'k'\nvalidate_claims = { exp = true, nbf = true, aud = ['a', 'b'], who = '${username} at ${ipaddr}' }");
+                "hmac_secret = 'k'\ndisconnect_if_expiry = false\nvalidate_claims = { exp = true, nbf = true, aud = ['a', 'b'], who = '${username} at ${ipaddr}' }");
         String right = "'aud': ['b', 'c'], 'who': 'ada at 127.0.0.1'";
         assertThat(login(server.token("HS256", "k", -1, right)))
                 .as("within the leeway")
@@ -170,7 +184,7 @@ class AuthJwtIT {
 
     @Test
     void aTokenBringsRulesAndEndsASilentConnection() throws Exception {
-        broker.secure(PLUGIN, "hmac_secret = 'k'\ndisconnect_if_expiry = true\ndisconnect_if_pub_rejected = false");
+        broker.secure(PLUGIN, "hmac_secret = 'k'\ndisconnect_if_pub_rejected = false");
         String list =
                 "'acl': [{'permission': 'allow', 'action': 'publish', 'topic': 'up/${clientid}', 'qos': [0, 1], 'retain': false}, {'permission': 'deny', 'action': 'all', 'topic': 'up/#'}]";
         try (Peer listed = connect(broker, "one", "bob", server.token("HS256", "k", HOUR, list));
@@ -186,7 +200,7 @@ class AuthJwtIT {
                     .containsOnly(NOT_AUTHORIZED);
             assertThat(root.subscribe("closed", 1)).isOne();
             assertThat(silent.closedWith()).isEqualTo(EXPIRED);
-            broker.secure(PLUGIN, "hmac_secret = 'other'\ndisconnect_if_expiry = true");
+            broker.secure(PLUGIN, "hmac_secret = 'other'");
             until("its key has gone", () -> root.subscribe("closed", 1) == NOT_AUTHORIZED);
             listed.ping();
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jose4j.jwk.JsonWebKey;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -21,6 +22,8 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.operation.AlarmKind;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
@@ -33,11 +36,11 @@ import org.slf4j.LoggerFactory;
 /** {@code rmqtt-auth-jwt}. */
 @Component(
         name = JwtAuth.PID,
-        service = PluginFigures.class,
+        service = {PluginFigures.class, AlarmSource.class},
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = JwtConfig.class)
-public final class JwtAuth implements Authenticator, PluginFigures {
+public final class JwtAuth implements Authenticator, PluginFigures, AlarmSource {
     static final String PID = "org.rmqtt.auth.jwt";
     private static final String NAME = "rmqtt-auth-jwt";
     private static final Logger LOG = LoggerFactory.getLogger(JwtAuth.class);
@@ -46,6 +49,9 @@ public final class JwtAuth implements Authenticator, PluginFigures {
     /** Somebody else may know the password; but a name is not taken on trust, since rules go by names. */
     private static final AuthDecision NO_TOKEN =
             new AuthDecision.Unknown(new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "the client sent no JWT"));
+
+    private static final AuthDecision UNKNOWN_SIGNER = new AuthDecision.Deny(
+            ReasonCode.NOT_AUTHORIZED, "invalid JWT: the signature does not match any known key");
 
     /** The attribute that tells which key has made a client a superuser. */
     private static final String SIGNER = "rmqtt-auth-jwt.key";
@@ -72,27 +78,23 @@ public final class JwtAuth implements Authenticator, PluginFigures {
         services.configure(() -> {
             JwtConfig config = new Settings(PID).as(JwtConfig.class, properties);
             Setup before = setup;
-            setup = new Setup(
+            Setup next = new Setup(
                     config.from().equals("username"),
                     new ClaimRules(config, properties),
                     KeyRing.of(config, services::file, thread));
+            next.ring.start(before == null ? null : before.ring, services::changed);
+            setup = next;
             if (before != null) {
                 before.ring.close();
             }
-            setup.ring.whenChanged(services::changed);
-            warn(config, setup.rules);
+            warn(config);
             return config.priority();
         });
     }
 
-    private static void warn(JwtConfig config, ClaimRules rules) {
-        if (!config.jwks().isBlank() && !rules.expects("aud")) {
-            LOG.warn(
-                    "JWT audience is not checked: jwks is set without validate_claims.aud, so tokens that the provider issued for other services are accepted");
-        }
+    private static void warn(JwtConfig config) {
         if (!config.validate__claims_exp()) {
-            LOG.warn(
-                    "JWT expiry is not checked, so expired tokens are accepted; set validate_claims.exp = true to reject them");
+            LOG.warn("JWT expiry is not required, because validate_claims.exp is false");
         }
         if (config.jwks().isBlank()
                 && config.encrypt().equals("hmac-based")
@@ -117,6 +119,12 @@ public final class JwtAuth implements Authenticator, PluginFigures {
         return true;
     }
 
+    /** RMQTT's clients send their token that way. */
+    @Override
+    public boolean acceptsPasswordWithoutUsername() {
+        return true;
+    }
+
     @Override
     public CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password) {
         Setup now = setup;
@@ -128,11 +136,28 @@ public final class JwtAuth implements Authenticator, PluginFigures {
                 : password == null ? "" : new String(password, UTF_8);
         Token token = Token.of(text.strip()).orElse(null);
         if (token == null) {
-            return CompletableFuture.completedFuture(client.username() == null ? AuthDecision.UNKNOWN : NO_TOKEN);
+            boolean isAnonymous = client.username() == null && (password == null || password.length == 0);
+            return CompletableFuture.completedFuture(isAnonymous ? AuthDecision.UNKNOWN : NO_TOKEN);
         }
-        CompletionStage<?> keys =
-                now.ring.lacks(token.keyId()) ? now.ring.renew() : CompletableFuture.completedFuture(null);
-        return checks.run(client.source(), text.length(), keys, () -> check(token, client, now));
+        return verify(token, text.length(), client, now);
+    }
+
+    /** A token that no key verifies is checked again after a reload, because a provider may rotate a key and keep its id. */
+    private CompletionStage<AuthDecision> verify(Token token, int bytes, ClientInfo client, Setup now) {
+        Supplier<AuthDecision> check = () -> check(token, client, now);
+        return checks.run(client.source(), bytes, check)
+                .andThen(first -> {
+                    boolean lacksKey = first.equals(UNKNOWN_SIGNER) || first.equals(AuthDecision.OUTAGE);
+                    return lacksKey && now.ring.isReloadable()
+                            ? checks.run(client.source(), bytes, now.ring.renew(), check)
+                            : CompletableFuture.completedFuture(first);
+                })
+                .andThen(decision -> {
+                    if (decision.equals(UNKNOWN_SIGNER)) {
+                        refused.increment();
+                    }
+                    return CompletableFuture.completedFuture(decision);
+                });
     }
 
     private AuthDecision check(Token token, ClientInfo client, Setup now) {
@@ -140,8 +165,11 @@ public final class JwtAuth implements Authenticator, PluginFigures {
         if (keys.isEmpty()) {
             return AuthDecision.OUTAGE;
         }
+        JsonWebKey signer = token.signer(keys).orElse(null);
+        if (signer == null) {
+            return UNKNOWN_SIGNER;
+        }
         try {
-            JsonWebKey signer = token.signer(keys);
             Map<String, Object> claims = new HashMap<>(token.claims());
             if (claims.containsKey("superuser")) {
                 claims.put(SIGNER, thumbprint(signer));
@@ -165,7 +193,14 @@ public final class JwtAuth implements Authenticator, PluginFigures {
                 && keys.stream()
                         .noneMatch(key -> thumbprint(key)
                                 .equals(client.grant().attributes().get(SIGNER)));
-        return isWithdrawn ? new AuthDecision.Allow(false, client.grant()) : Authenticator.super.review(client, letIn);
+        return isWithdrawn ? new AuthDecision.Allow(false, client.grant(), null, client.isUsernameVerified()) : Authenticator.super.review(client, letIn);
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        Setup now = setup;
+        String trouble = now == null ? "" : now.ring.trouble();
+        return trouble.isEmpty() ? List.of() : List.of(new Condition(AlarmKind.AUTHENTICATION, NAME, trouble));
     }
 
     @Override

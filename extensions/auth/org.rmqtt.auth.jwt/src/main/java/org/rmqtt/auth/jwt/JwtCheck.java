@@ -2,6 +2,7 @@ package org.rmqtt.auth.jwt;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
@@ -13,10 +14,8 @@ import org.rmqtt.api.tls.FileChecks;
 final class JwtCheck implements SettingsCheck {
     @Override
     public List<Finding> check(Table settings) {
-        if (settings.text("jwks").matches("(?i)https?://.*")) {
-            return Finding.ofParser("jwks", () -> settings.read("jwks", HttpCalls::url));
-        } else if (!settings.text("jwks").isBlank()) {
-            return List.of();
+        if (!settings.text("jwks").isBlank()) {
+            return checkKeySet(settings);
         }
         if (settings.text("encrypt").equals("public-key")) {
             return settings.text("public_key").isBlank()
@@ -24,12 +23,21 @@ final class JwtCheck implements SettingsCheck {
                     : List.of();
         }
         boolean namesKey = settings.has("hmac_secret") || settings.has("jwks") || settings.has("public_key");
-        return namesKey ? checkSecret(settings) : List.of();
+        return namesKey ? checkSecret(settings, KeyFormats::secretBytes) : List.of();
     }
 
-    private static List<Finding> checkSecret(Table settings) {
+    private static List<Finding> checkKeySet(Table settings) {
+        if (!settings.has("validate_claims.aud") && !settings.flag("allow_any_audience")) {
+            return List.of(Finding.invalid("jwks", ClaimRules.NO_AUDIENCE));
+        }
+        return settings.text("jwks").matches("(?i)https?://.*")
+                ? Finding.ofParser("jwks", () -> settings.read("jwks", HttpCalls::url))
+                : List.of();
+    }
+
+    private static List<Finding> checkSecret(Table settings, BiConsumer<String, Boolean> parser) {
         try {
-            KeyFormats.secretBytes(settings.text("hmac_secret"), settings.flag("hmac_base64"));
+            parser.accept(settings.text("hmac_secret"), settings.flag("hmac_base64"));
             return List.of();
         } catch (IllegalArgumentException e) {
             return List.of(Finding.invalid("hmac_secret", String.valueOf(e.getMessage())));
@@ -46,7 +54,8 @@ final class JwtCheck implements SettingsCheck {
         } else if (settings.text("encrypt").equals("public-key")) {
             checks.read("public_key", file -> KeyRing.read(file, KeyFormats::pem));
         } else {
-            return checkSecret(settings);
+            // RMQTT's file has an example secret, which is harmless while the plug-in is not started
+            return checkSecret(settings, KeyFormats::usableSecret);
         }
         return checks.findings();
     }

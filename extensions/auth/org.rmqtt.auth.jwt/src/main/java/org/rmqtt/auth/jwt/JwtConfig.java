@@ -57,13 +57,29 @@ import org.rmqtt.api.config.Takes;
     @Takes(schemes = {"http", "https", ""})
     String jwks() default "";
 
-    /** How often the URL is read; an unknown key id has it read at once. */
+    /** How often the URL is read; a token that no key verifies has it read at once. */
     @AttributeDefinition(
             name = "jwks_refresh",
-            description = "Interval at which the `jwks` URL is fetched. A token with an unknown key ID triggers an "
+            description = "Interval at which the `jwks` URL is fetched. A token that no known key verifies triggers an "
                     + "immediate fetch.")
     @Takes(value = Takes.Form.DURATION, from = "1s", to = "1d")
     String jwks__refresh() default "5m";
+
+    /** Replaces validate_claims.aud, which jwks otherwise requires. */
+    @AttributeDefinition(
+            name = "allow_any_audience",
+            description = "Allows `jwks` without `validate_claims.aud`, for a provider whose tokens have no audience. "
+                    + "Tokens that it has issued for other services are then accepted too.")
+    @Takes
+    boolean allow__any__audience() default false;
+
+    /** The claim that replaces the user name of the CONNECT. */
+    @AttributeDefinition(
+            name = "username_claim",
+            description = "The claim that becomes the client's user name, unless a certificate or `validate_claims` "
+                    + "verifies the name.")
+    @Takes
+    String username__claim() default "sub";
 
     /** A file with the only authorities that are trusted; without it, those of the JDK. */
     @AttributeDefinition(
@@ -79,14 +95,14 @@ import org.rmqtt.api.config.Takes;
             name = "validate_claims.exp",
             description = "Requires an `exp` claim and rejects expired tokens.")
     @Takes
-    boolean validate__claims_exp() default false;
+    boolean validate__claims_exp() default true;
 
     /** A token is refused before its beginning. */
     @AttributeDefinition(
             name = "validate_claims.nbf",
             description = "Rejects a token before the time in its `nbf` claim.")
     @Takes
-    boolean validate__claims_nbf() default false;
+    boolean validate__claims_nbf() default true;
 
     /** By how much clocks may differ for these two. */
     @AttributeDefinition(
@@ -98,9 +114,10 @@ import org.rmqtt.api.config.Takes;
     /** A connection ends at the exp of its token, without leeway. */
     @AttributeDefinition(
             name = "disconnect_if_expiry",
-            description = "Disconnects a client at the `exp` time of its token, without `leeway`.")
+            description = "Disconnects or refuses a client from the `exp` time of its token on, without `leeway`. If "
+                    + "unset, it follows `validate_claims.exp`.")
     @Takes
-    boolean disconnect__if__expiry() default false;
+    boolean disconnect__if__expiry() default true;
 
     /** A publisher that is refused loses its connection. */
     @AttributeDefinition(

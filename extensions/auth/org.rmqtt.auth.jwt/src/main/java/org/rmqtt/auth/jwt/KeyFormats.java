@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jose4j.jwk.JsonWebKey;
@@ -30,10 +31,28 @@ final class KeyFormats {
     /** What stands before an RSA key of PKCS#1 to make it one of X.509, with the two lengths. */
     private static final String RSA_HEAD = "3082%04x300d06092a864886f70d01010105000382%04x00";
 
+    /** The secrets that RMQTT, EMQX, jwt.io and our configuration files have published as examples. */
+    private static final Set<String> EXAMPLE_SECRETS = Set.of(
+            "rmqttsecret",
+            "cm1xdHRzZWNyZXQ=",
+            "emqxsecret",
+            "your-256-bit-secret",
+            "a-string-secret-at-least-256-bits-long",
+            "32 random characters or more");
+
     private KeyFormats() {}
 
     static List<JsonWebKey> secret(String text, boolean isBase64) {
-        return List.of(new OctetSequenceJsonWebKey(new HmacKey(secretBytes(text, isBase64))));
+        return List.of(new OctetSequenceJsonWebKey(new HmacKey(usableSecret(text, isBase64))));
+    }
+
+    static byte[] usableSecret(String text, boolean isBase64) {
+        byte[] secret = secretBytes(text, isBase64);
+        if (EXAMPLE_SECRETS.contains(new String(secret, UTF_8))) {
+            throw new IllegalArgumentException("hmac_secret is a published example, with which anyone can sign a token;"
+                    + " generate a secret with: openssl rand -hex 32");
+        }
+        return secret;
     }
 
     static byte[] secretBytes(String text, boolean isBase64) {

@@ -2,6 +2,7 @@ package org.rmqtt.auth.jwt;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -33,40 +34,49 @@ final class KeyRing implements AutoCloseable {
     private static final int MAX_BYTES = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** Between two readings, however many clients come with key ids that nobody knows. */
+    /** Between two readings, however many clients send tokens that no key verifies. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    /** The longest interval after a failed reading, so that the alarm ends soon after the outage. */
+    private static final Duration RETRY = Duration.ofSeconds(10);
+
     private final String name;
+
+    /** Null unless the keys are fetched. It may contain credentials. */
+    private final URI url;
+
     private final Supplier<CompletableFuture<byte[]>> source;
     private final Function<String, List<JsonWebKey>> format;
+    private final Duration period;
     private final ScheduledExecutorService thread;
-    private final Future<?> timer;
     private volatile List<JsonWebKey> keys;
     private volatile Runnable onChanged = () -> {};
+    private volatile String trouble = "";
 
     // guarded by this
     private CompletableFuture<Void> reading;
     private long readNanos = System.nanoTime() - PAUSE.toNanos();
+    private Future<?> timer = CompletableFuture.completedFuture(null);
+    private boolean isClosed;
 
     // confined to the thread
     private byte[] content;
-    private String trouble = "";
 
     private KeyRing(
             String name,
+            URI url,
             Supplier<CompletableFuture<byte[]>> source,
             Function<String, List<JsonWebKey>> format,
             List<JsonWebKey> keys,
             Duration period,
             ScheduledExecutorService thread) {
         this.name = name;
+        this.url = url;
         this.source = source;
         this.format = format;
         this.keys = keys;
+        this.period = period;
         this.thread = thread;
-        timer = source == null
-                ? CompletableFuture.completedFuture(null)
-                : thread.scheduleWithFixedDelay(this::renew, 0, period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** The ring that settings ask for; a file is read at once. An {@link IllegalArgumentException} says why there is none. */
@@ -79,7 +89,8 @@ final class KeyRing implements AutoCloseable {
                     .sslContext(ClientTls.context(files.apply(config.tls_ca()), null))
                     .build();
             return new KeyRing(
-                    "jwks at " + HostAlias.reveal(request.uri().getHost()),
+                    withoutSecrets(request.uri()),
+                    request.uri(),
                     () -> HttpCalls.send(http, request, TIMEOUT, MAX_BYTES + 1, thread)
                             .thenApply(KeyRing::body),
                     json -> KeyFormats.set(json, false),
@@ -95,6 +106,7 @@ final class KeyRing implements AutoCloseable {
                     "hmac_secret",
                     null,
                     null,
+                    null,
                     KeyFormats.secret(config.hmac__secret(), config.hmac__base64()),
                     null,
                     thread);
@@ -105,10 +117,18 @@ final class KeyRing implements AutoCloseable {
         return ofFile(files.apply(config.public__key()), KeyFormats::pem, thread);
     }
 
+    /** A URL with user information or a query counts as a secret, so only its server is named. */
+    private static String withoutSecrets(URI url) {
+        boolean isSecret = url.getRawUserInfo() != null || url.getRawQuery() != null;
+        return url.getScheme() + "://" + HostAlias.reveal(url.getHost()) + (url.getPort() < 0 ? "" : ":" + url.getPort())
+                + (isSecret ? "" : url.getRawPath());
+    }
+
     private static KeyRing ofFile(
             Path file, Function<String, List<JsonWebKey>> format, ScheduledExecutorService thread) {
         return new KeyRing(
                 file.toString(),
+                null,
                 () -> CompletableFuture.supplyAsync(() -> bytes(file), thread),
                 format,
                 read(file, format),
@@ -147,9 +167,20 @@ final class KeyRing implements AutoCloseable {
         return FileText.of(bytes).text();
     }
 
-    /** Sets who is told of other keys. */
-    void whenChanged(Runnable task) {
-        onChanged = task;
+    /**
+     * Begins to reload the keys. Those of the same URL stay in effect until then, so that an edit during an outage locks nobody out.
+     *
+     * @param previous the ring of the previous settings, or null
+     */
+    void start(KeyRing previous, Runnable onKeysChanged) {
+        onChanged = onKeysChanged;
+        if (previous != null && url != null && url.equals(previous.url)) {
+            keys = previous.keys;
+            trouble = previous.trouble;
+        }
+        if (isReloadable()) {
+            renew();
+        }
     }
 
     /** Empty as long as none could be read. */
@@ -157,9 +188,13 @@ final class KeyRing implements AutoCloseable {
         return keys;
     }
 
-    /** Whether reading again may bring the key of an id, which may be null. */
-    boolean lacks(String id) {
-        return keys.stream().noneMatch(key -> Token.isNamed(key, id));
+    boolean isReloadable() {
+        return source != null;
+    }
+
+    /** Why the last reading has failed; empty if it has not. */
+    String trouble() {
+        return trouble;
     }
 
     /** Completes when the keys have been read again, or could not be. */
@@ -195,24 +230,28 @@ final class KeyRing implements AutoCloseable {
         CompletableFuture<Void> ended = reading;
         reading = null;
         readNanos = System.nanoTime();
+        timer.cancel(false);
+        if (!isClosed) {
+            long millis = trouble.isEmpty() ? period.toMillis() : Math.min(period.toMillis(), RETRY.toMillis());
+            timer = thread.schedule(this::renew, millis, TimeUnit.MILLISECONDS);
+        }
         return ended;
     }
 
     private void complain(Throwable failure) {
-        String now = Objects.requireNonNullElse(failure.getMessage(), "the server is unreachable");
+        String now = "Failed to load JWT verification keys from " + name + ": "
+                + Objects.requireNonNullElse(failure.getMessage(), "the server is unreachable") + "; "
+                + (keys.isEmpty() ? "no token can be verified" : "the previous keys remain in effect");
         content = null;
         if (!now.equals(trouble)) {
             trouble = now;
-            LOG.warn(
-                    "Failed to load JWT verification keys from {}: {}; {}",
-                    name,
-                    now,
-                    keys.isEmpty() ? "no token can be verified" : "the previous keys remain in effect");
+            LOG.warn("{}", now);
         }
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
         timer.cancel(false);
     }
 }

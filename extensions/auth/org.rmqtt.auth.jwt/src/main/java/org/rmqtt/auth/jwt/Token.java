@@ -33,21 +33,9 @@ final class Token {
         }
     }
 
-    /** Whether a key may be the one of an id, which may be null. */
-    static boolean isNamed(JsonWebKey key, String id) {
-        return id == null || key.getKeyId() == null || id.equals(key.getKeyId());
-    }
-
-    String keyId() {
-        return keyId;
-    }
-
-    /** The key that has signed it; else an {@link IllegalArgumentException}. */
-    JsonWebKey signer(List<JsonWebKey> keys) {
-        return keys.stream()
-                .filter(this::isSignedBy)
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("the signature does not match any known key"));
+    /** The key that has signed it, if it is one of these. */
+    Optional<JsonWebKey> signer(List<JsonWebKey> keys) {
+        return keys.stream().filter(this::isSignedBy).findFirst();
     }
 
     /** What it says, which counts once it has a {@linkplain #signer signer}. */
@@ -62,7 +50,7 @@ final class Token {
     /** The header chooses only within the family of the key: a public key is never taken for a secret, and "none" has no family. */
     private boolean isSignedBy(JsonWebKey key) {
         try {
-            if (!isNamed(key, keyId)
+            if (keyId != null && key.getKeyId() != null && !keyId.equals(key.getKeyId())
                     || !key.getKeyType().equals(signature.getKeyType())
                     || key.getAlgorithm() != null && !key.getAlgorithm().equals(signature.getAlgorithmHeaderValue())) {
                 return false;

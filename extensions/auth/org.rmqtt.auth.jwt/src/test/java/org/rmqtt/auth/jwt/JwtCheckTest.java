@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.Finding;
@@ -17,6 +18,7 @@ class JwtCheckTest {
     @CsvSource(delimiter = '|', textBlock = """
             hmac_secret | b3RoZXI= |
             jwks | https://idp/keys |
+            hmac_secret | cm1xdHRzZWNyZXQ= | a published example
             hmac_secret | hidden! | not valid Base64
             hmac_secret | '' | no verification key
             public_key | key.pem | no verification key
@@ -26,7 +28,7 @@ class JwtCheckTest {
             jwks | pom.xml | not a valid JSON Web Key Set
             """)
     void rejectsOnlyWhatWouldRefuseClients(String key, String value, String reason) {
-        Map<String, Object> settings = new HashMap<>(Map.of("hmac_base64", "true"));
+        Map<String, Object> settings = new HashMap<>(Map.of("hmac_base64", "true", "validate_claims.aud", "mqtt"));
         settings.put(key, value);
         KeySchema.Reading reading = KeySchema.of(JwtConfig.class).read(settings);
 
@@ -40,5 +42,15 @@ class JwtCheckTest {
                         .matches("INVALID .*")
                         .contains(reason)
                         .doesNotContain("hidden"));
+    }
+
+    @Test
+    void aKeySetRequiresAnAudienceOrTheStatementThatThereIsNone() {
+        KeySchema schema = KeySchema.of(JwtConfig.class);
+
+        assertThat(schema.read(Map.of("jwks", "https://idp/keys")).findings())
+                .containsExactly(Finding.invalid("jwks", ClaimRules.NO_AUDIENCE));
+        assertThat(schema.read(Map.of("jwks", "https://idp/keys", "allow_any_audience", "true")).findings())
+                .isEmpty();
     }
 }
