@@ -66,6 +66,12 @@ final class AuthenticationChain {
         return id.filter(given -> !given.isEmpty());
     }
 
+    /** Whether an authenticator makes an exception to [MQTT3-3.1.2-22]. */
+    static boolean acceptsPasswordWithoutUsername(Hooks hooks) {
+        return Arrays.stream(hooks.authenticators().all())
+                .anyMatch(each -> each.call(Authenticator::acceptsPasswordWithoutUsername, false));
+    }
+
     /** Why a gatekeeper keeps a client out, or null. */
     static Refusal barred(Hooks hooks, ClientInfo client) {
         if (!LinkIds.isLink(client.clientId())) {

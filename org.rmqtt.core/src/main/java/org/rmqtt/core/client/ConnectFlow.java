@@ -106,6 +106,14 @@ final class ConnectFlow {
     // ---- checks
 
     private void begin(Connect first) {
+        if (!first.version().isV5()
+                && first.username() == null
+                && first.password() != null
+                && !AuthenticationChain.acceptsPasswordWithoutUsername(services().hooks())) {
+            client.violation(
+                    ReasonCode.MALFORMED_PACKET, "[MQTT3-3.1.2-22] the Password Flag is set without the User Name Flag");
+            return;
+        }
         // only the removal of its grant ends the session of a link
         connect = LinkIds.isDataSession(first.clientId()) ? resuming(first) : first;
         sessionClaim = new SessionClaim(this, client, contexts);
@@ -136,7 +144,7 @@ final class ConnectFlow {
             check = new ConnectCheck(
                     first, info.connection().policy(), contexts.limits().maxWillBytes());
         }
-        client.context().clientEvents().connectReceived(info, connect);
+        client.context().clientEvents().connectReceived(ClientNames.withoutToken(info), connect);
         Refusal refusal = check.refusal();
         Refusal closure = contexts.limits().closure();
         if (closure != null) {
@@ -156,7 +164,7 @@ final class ConnectFlow {
             refusal = new Refusal(ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are disabled");
         } else if (refusal == null) {
             refusal = linkLogin == null
-                    ? AuthenticationChain.attemptBarred(services().hooks(), info)
+                    ? AuthenticationChain.attemptBarred(services().hooks(), ClientNames.withoutToken(info))
                     : linkLogin.refusal(client.context().env().nanoTime());
         }
         if (refusal != null) {
@@ -200,7 +208,7 @@ final class ConnectFlow {
         if (closed) {
             return;
         }
-        slot = new HandshakeSlot(connection, info, services().throttled());
+        slot = new HandshakeSlot(connection, ClientNames.withoutToken(info), services().throttled());
         slot.acquire(
                 receivedBytes,
                 () -> {
@@ -259,7 +267,18 @@ final class ConnectFlow {
         if (closed) {
             return;
         }
+        String claimedName = info.username();
         info = info.with((AuthDecision.Allow) login.decision());
+        Refusal byName = ClientNames.refusal(
+                info.clientId(), info.username(), connection.info().policy());
+        if (byName == null && !Objects.equals(claimedName, info.username())) {
+            // before the claim, which would take over the session
+            byName = AuthenticationChain.barred(services().hooks(), info);
+        }
+        if (byName != null) {
+            refuse(byName);
+            return;
+        }
         if (info.grant().endMillis() <= client.context().env().systemMillis()) {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
@@ -736,7 +755,7 @@ final class ConnectFlow {
                         refusal.detail(),
                         refusal.reason());
         settle(Counter.CONNACK);
-        client.context().clientEvents().refused(info, connect, refusal.reason(), refusal.detail());
+        client.context().clientEvents().refused(ClientNames.withoutToken(info), connect, refusal.reason(), refusal.detail());
         if (!closed) {
             int most = check.maximumPacketSize();
             connection.close(

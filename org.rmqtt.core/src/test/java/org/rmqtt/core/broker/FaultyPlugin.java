@@ -132,6 +132,11 @@ final class FaultyPlugin
     }
 
     @Override
+    public boolean acceptsPasswordWithoutUsername() {
+        return at("Authenticator.acceptsPasswordWithoutUsername", true);
+    }
+
+    @Override
     public AuthDecision review(ClientInfo client, boolean letIn) {
         return at("Authenticator.review", letIn ? AuthDecision.ALLOW : AuthDecision.UNKNOWN);
     }

@@ -98,6 +98,13 @@ final class HookScenarios implements AutoCloseable {
         return reasonOf(request(new SteppedClient(node, 0), connectPacket(null, PropertySet.NONE)));
     }
 
+    Supplier<String> connectWithOnlyAPassword() {
+        Connect connect =
+                new Connect(MqttVersion.V3_1_1, "c" + ++clients, true, 0, null, new byte[1], null, PropertySet.NONE);
+        MqttPacket reply = request(new SteppedClient(node, 0), connect);
+        return reply == null ? () -> "closed" : reasonOf(reply);
+    }
+
     Supplier<String> connectAsLink() {
         Connect connect =
                 new Connect(MqttVersion.V5, "$link/" + ++clients, true, 0, null, null, null, PropertySet.NONE);
