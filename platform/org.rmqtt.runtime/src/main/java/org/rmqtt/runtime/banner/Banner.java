@@ -32,8 +32,10 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.host.Host;
+import org.rmqtt.support.log.LineLayout;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MarkerFactory;
 
 /** Says in one block of lines what listens where, which plug-ins work and where the data is. */
 public final class Banner {
@@ -230,7 +232,7 @@ public final class Banner {
         if (hasConsole) {
             lines.add(String.format("  %-18s %s", "configuration", file == null ? "built in" : file));
         }
-        LOG.info("{}", summary(lines));
+        LOG.info(MarkerFactory.getMarker(LineLayout.MULTILINE), "{}", summary(lines));
     }
 
     private String url(InetSocketAddress http, String path) {
