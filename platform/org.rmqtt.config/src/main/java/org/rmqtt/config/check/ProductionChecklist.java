@@ -86,7 +86,8 @@ final class ProductionChecklist {
                         "Refuse anonymous clients",
                         listeners(
                                 each -> isReachable(each) && each.isTrue("allow_anonymous"),
-                                ".allow_anonymous is true")),
+                                ".allow_anonymous is true"))
+                        .withWarnings(weakTokenChecks()),
                 checked(
                         "Use TLS beyond loopback",
                         listeners(
@@ -98,6 +99,13 @@ final class ProductionChecklist {
                         : manual(console),
                 directories(),
                 securityPlugins());
+    }
+
+    private List<String> weakTokenChecks() {
+        return startedWith("allow_any_audience")
+                .flatMap(plugin -> TokenSettings.risks(Configured.plugin(loaded, plugin)).stream()
+                        .map(risk -> plugin + ": " + risk))
+                .toList();
     }
 
     private ChecklistItem securityPlugins() {
