@@ -494,10 +494,10 @@ import org.rmqtt.api.config.Takes;
     /** Whether topics may have control characters and non-characters, which many clients do not take. */
     @AttributeDefinition(
             name = "allow_control_characters",
-            description = "Whether topic names and filters may contain control characters (U+0001 to U+001F, U+007F "
-                    + "to U+009F) and Unicode non-characters. Many clients close their connection when they "
-                    + "receive such a topic. If not allowed, a client that uses one is disconnected with reason "
-                    + "code 0x81 (Malformed Packet).")
+            description = "Whether topics, client ids, user names and message properties may contain control "
+                    + "characters (U+0001 to U+001F, U+007F to U+009F) and Unicode non-characters. Many clients "
+                    + "close their connection when they receive one. If not allowed, a client that uses one is "
+                    + "refused or disconnected.")
     @Takes(change = NEW)
     boolean allow__control__characters() default false;
 

@@ -100,6 +100,7 @@ class HttpApiBadInputIT {
                 "POST   | /mqtt/publish | {\"topic\" | 400 | the body is not valid JSON",
                 "POST   | /mqtt/publish | {\"topic\":\"a/#\"} | 400 | 'a/#' is not a valid topic name",
                 "POST   | /mqtt/publish | {\"topic\":\"a\\u0007\"} | 400 | contains a control character",
+                "POST   | /mqtt/publish | {\"topic\":\"a\",\"properties\":{\"content_type\":\"a\\u0007\"}} | 400 | a property contains a control character",
                 "POST   | /mqtt/publish | {\"topic\":\"a\",\"qos\":3} | 400 | field qos = 3: it must be from 0 to 2",
                 "POST   | /mqtt/publish | {\"topic\":\"a\",\"qos\":\"1\"} | 400 | field qos",
                 "POST   | /mqtt/publish | {\"topic\":7} | 400 | field topic must be a string",

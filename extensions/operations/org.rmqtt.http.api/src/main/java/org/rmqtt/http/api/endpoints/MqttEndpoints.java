@@ -207,6 +207,9 @@ public final class MqttEndpoints {
         List<Message> messages = new ArrayList<>();
         try {
             MessageProperties properties = properties(body.object("properties"), retain);
+            if (properties.hasControl()) {
+                throw ApiException.bad("a property contains a control character, which makes many clients disconnect");
+            }
             for (String topic : topics) {
                 messages.add(new Message(topic, payload, qos, retain, properties, origin, BrokerTime.millis()));
             }
