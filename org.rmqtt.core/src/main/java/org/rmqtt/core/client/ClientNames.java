@@ -40,7 +40,9 @@ final class ClientNames {
     /** The client as events, bans and reports see it before it is authenticated. A JWT in its user name is a secret. */
     static ClientInfo withoutToken(ClientInfo client) {
         String username = client.username();
-        if (username == null || !username.contains("eyJ") || !JWT.matcher(username.strip()).lookingAt()) {
+        if (username == null
+                || !username.contains("eyJ")
+                || !JWT.matcher(username.strip()).lookingAt()) {
             return client;
         }
         return new ClientInfo(

@@ -45,7 +45,9 @@ class ClientNamesTest {
     /** The authenticator replaces the name {@code other} by the given one. */
     private void renameTo(String name) {
         node.broker.hooks().append((Authenticator) (client, password) -> completedFuture(
-                "other".equals(client.username()) ? new AuthDecision.Allow(false).withUsername(name) : AuthDecision.ALLOW));
+                "other".equals(client.username())
+                        ? new AuthDecision.Allow(false).withUsername(name)
+                        : AuthDecision.ALLOW));
     }
 
     @ParameterizedTest
@@ -62,8 +64,9 @@ class ClientNamesTest {
     @Test
     void aBanOfTheAssignedNameAppliesBeforeTheSessionIsTakenOver() {
         renameTo("eve");
-        node.broker.hooks().append((Gatekeeper) client -> Optional.of(new AuthDecision.Deny(ReasonCode.BANNED, "banned"))
-                .filter(deny -> "eve".equals(client.username())));
+        node.broker.hooks().append((Gatekeeper)
+                client -> Optional.of(new AuthDecision.Deny(ReasonCode.BANNED, "banned"))
+                        .filter(deny -> "eve".equals(client.username())));
         SteppedClient owner = send(MqttVersion.V5, "c", null);
 
         assertThat(connect("c", "other")).isEqualTo(ReasonCode.BANNED);

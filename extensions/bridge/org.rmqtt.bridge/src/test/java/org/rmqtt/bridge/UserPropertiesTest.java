@@ -42,10 +42,12 @@ class UserPropertiesTest {
         Message message = new Message("a", new byte[0], QoS.AT_LEAST_ONCE, false, properties("text"), ORIGIN, 1000, 7);
         Map<String, String> headers = new HashMap<>();
 
-        labels.of(new Parcel(load, new Parcel.Source(0, 1, message, 2000), 0, new Route("a", false, 0, true)), headers::put);
+        labels.of(
+                new Parcel(load, new Parcel.Source(0, 1, message, 2000), 0, new Route("a", false, 0, true)),
+                headers::put);
 
         assertThat(headers.containsKey("name")).isEqualTo(forwards);
-        assertThat(headers).containsEntry("content_type", "text");
+        assertThat(headers).containsEntry("response_topic", "text");
     }
 
     @Test

@@ -69,7 +69,8 @@ public final class MessagePropertyReader {
             if (userProperties == null) {
                 userProperties = new ArrayList<>(2);
             }
-            userProperties.add(new UserProperty(in.messageString("User Property name"), in.messageString("User Property value")));
+            userProperties.add(
+                    new UserProperty(in.messageString("User Property name"), in.messageString("User Property value")));
             return;
         }
         long bit = 1L << property.id();

@@ -23,8 +23,9 @@ final class TokenSettings {
         if (jwt.isTrue("allow_any_audience") && !jwt.has("validate_claims.aud")) {
             risks.add("allow_any_audience is true: tokens for the provider's other services are accepted");
         }
-        boolean usesSecret =
-                jwt.has("hmac_secret") && !jwt.has("jwks") && !jwt.text("encrypt").equals("public-key");
+        boolean usesSecret = jwt.has("hmac_secret")
+                && !jwt.has("jwks")
+                && !jwt.text("encrypt").equals("public-key");
         if (usesSecret && jwt.text("hmac_secret").length() < MIN_SECRET_CHARS) {
             risks.add("hmac_secret has fewer than " + MIN_SECRET_CHARS + " characters: it can be brute-forced");
         }

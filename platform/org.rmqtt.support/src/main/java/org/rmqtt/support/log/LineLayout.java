@@ -74,7 +74,7 @@ public final class LineLayout extends LayoutBase<ILoggingEvent> {
 
     private static boolean isMultiline(ILoggingEvent event) {
         List<Marker> markers = event.getMarkerList();
-        return markers != null && markers.stream().anyMatch(marker -> marker.contains(MULTILINE));
+        return markers != null && markers.stream().anyMatch(marker -> MULTILINE.equals(marker.getName()));
     }
 
     private static void appendStackTrace(StringBuilder line, String caption, IThrowableProxy thrown, int depth) {
@@ -96,10 +96,14 @@ public final class LineLayout extends LayoutBase<ILoggingEvent> {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c == LINE_SEPARATOR || c == PARAGRAPH_SEPARATOR) {
-                line.append(text, written, i).append("\\u").append(HexFormat.of().toHexDigits(c));
+                line.append(text, written, i)
+                        .append("\\u")
+                        .append(HexFormat.of().toHexDigits(c));
                 written = i + 1;
             } else if (Character.isISOControl(c) && c != '\t' && !(c == '\n' && keepsLineBreaks)) {
-                line.append(text, written, i).append("\\x").append(HexFormat.of().toHexDigits((byte) c));
+                line.append(text, written, i)
+                        .append("\\x")
+                        .append(HexFormat.of().toHexDigits((byte) c));
                 written = i + 1;
             }
         }

@@ -54,7 +54,8 @@ class AuthJwtIT {
     void aChangeThatLeavesNoKeyIsRefusedAndAnEditAppliesWhenItsFileArrives() throws Exception {
         broker.secure(PLUGIN, "hmac_secret = '" + "s".repeat(32) + "'");
         Api api = new Api(broker);
-        for (String change : List.of("{\"hmac_secret\": null}", "{\"jwks\": \"late.json\", \"allow_any_audience\": true}")) {
+        for (String change :
+                List.of("{\"hmac_secret\": null}", "{\"jwks\": \"late.json\", \"allow_any_audience\": true}")) {
             assertThat(api.call("PUT", "/plugins/1/" + PLUGIN + "/config", change)
                             .status())
                     .as(change)
@@ -87,9 +88,9 @@ class AuthJwtIT {
         }
         assertThat(login(server.token("none", "", HOUR, ""))).isEqualTo(NOT_AUTHORIZED);
         broker.secure(PLUGIN, "hmac_secret = 'b3RoZXI='\nhmac_base64 = true\nfrom = 'username'");
-        assertThat(code(broker, server.token("HS256", "short", HOUR, ""), null))
-                .isEqualTo(NOT_AUTHORIZED);
-        assertThat(code(broker, server.token("HS256", "other", HOUR, "'sub': 'grace'"), null)).isZero();
+        assertThat(code(broker, server.token("HS256", "short", HOUR, ""), null)).isEqualTo(NOT_AUTHORIZED);
+        assertThat(code(broker, server.token("HS256", "other", HOUR, "'sub': 'grace'"), null))
+                .isZero();
         broker.awaitLine(line -> line.contains("ClientConnected") && line.contains("username=grace"));
         assertThat(broker.output()).doesNotContain("username=(a token)");
     }
@@ -156,7 +157,10 @@ class AuthJwtIT {
         Files.writeString(file, server.ask("pem", "{'key': 'ES384'}") + server.ask("pem", "{'key': 'EdDSA'}"));
         broker.awaitLine(line -> line.contains("key.pem: 2 keys"));
         Files.delete(file);
-        new Api(broker).await("/alarms", answer -> answer.object().get("now").toString().contains("key.pem: file not found"));
+        new Api(broker)
+                .await(
+                        "/alarms",
+                        answer -> answer.object().get("now").toString().contains("key.pem: file not found"));
         broker.awaitLine(line -> line.contains("key.pem: file not found; the previous keys remain"));
         assertThat(List.of(login(rsa), login(others.get(0)), login(others.get(1))))
                 .containsExactly(NOT_AUTHORIZED, 0, 0);

@@ -94,7 +94,8 @@ server.serve_forever()
                             "tls.ca = " + ca + "\nhttp_acl_req.url = 'HTTPS://My_Host:" + https + "/acl'")
                     .plugin(
                             "rmqtt-auth-jwt",
-                            "tls.ca = " + ca + "\njwks = 'https://dotted.example.:" + https + "/jwks'\nvalidate_claims.aud = 'mqtt'")
+                            "tls.ca = " + ca + "\njwks = 'https://dotted.example.:" + https
+                                    + "/jwks'\nvalidate_claims.aud = 'mqtt'")
                     .plugin(
                             "rmqtt-opentelemetry",
                             "interval = '1s'\nca_certificate = " + ca + "\nendpoint = 'https://my_host:" + https

@@ -89,7 +89,9 @@ final class CredentialPlaces {
 
     private static void addAuthentication(Map<String, String> files) {
         files.put("rmqtt-acl", "rules = [['allow', {user = 'u', password = '#{}'}], ['allow', 'all']]\n");
-        files.put("rmqtt-auth-jwt", "hmac_secret = '#{}'\njwks = 'http://u:#{jwks}@@{jwks}/keys?k=#{jwks}'\nallow_any_audience = true\n");
+        files.put(
+                "rmqtt-auth-jwt",
+                "hmac_secret = '#{}'\njwks = 'http://u:#{jwks}@@{jwks}/keys?k=#{jwks}'\nallow_any_audience = true\n");
         files.put("rmqtt-auth-http", """
                 priority = 200
                 deny_if_error = false

@@ -76,7 +76,10 @@ final class ClaimRules {
                 claimed.lists(),
                 Grants.limits(claims));
         return new AuthDecision.Allow(
-                Boolean.TRUE.equals(claims.get("superuser")), grant, identity.username(), identity.isUsernameVerified());
+                Boolean.TRUE.equals(claims.get("superuser")),
+                grant,
+                identity.username(),
+                identity.isUsernameVerified());
     }
 
     private boolean matches(String name, Grant grant, ClientInfo client) {
@@ -91,7 +94,9 @@ final class ClaimRules {
     private AuthDecision.Allow identify(Grant claimed, ClientInfo client) {
         AuthDecision.Allow allow = new AuthDecision.Allow(false, claimed);
         boolean isTokenInUsername = config.from().equals("username");
-        if (!isTokenInUsername && client.username() != null && (!client.claimsName() || bindsUsername(claimed, client))) {
+        if (!isTokenInUsername
+                && client.username() != null
+                && (!client.claimsName() || bindsUsername(claimed, client))) {
             return allow;
         }
         String name = claimed.attributes().getOrDefault(config.username__claim(), "");

@@ -50,8 +50,8 @@ public final class JwtAuth implements Authenticator, PluginFigures, AlarmSource 
     private static final AuthDecision NO_TOKEN =
             new AuthDecision.Unknown(new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "the client sent no JWT"));
 
-    private static final AuthDecision UNKNOWN_SIGNER = new AuthDecision.Deny(
-            ReasonCode.NOT_AUTHORIZED, "invalid JWT: the signature does not match any known key");
+    private static final AuthDecision UNKNOWN_SIGNER =
+            new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "invalid JWT: the signature does not match any known key");
 
     /** The attribute that tells which key has made a client a superuser. */
     private static final String SIGNER = "rmqtt-auth-jwt.key";
@@ -193,7 +193,9 @@ public final class JwtAuth implements Authenticator, PluginFigures, AlarmSource 
                 && keys.stream()
                         .noneMatch(key -> thumbprint(key)
                                 .equals(client.grant().attributes().get(SIGNER)));
-        return isWithdrawn ? new AuthDecision.Allow(false, client.grant(), null, client.isUsernameVerified()) : Authenticator.super.review(client, letIn);
+        return isWithdrawn
+                ? new AuthDecision.Allow(false, client.grant(), null, client.isUsernameVerified())
+                : Authenticator.super.review(client, letIn);
     }
 
     @Override

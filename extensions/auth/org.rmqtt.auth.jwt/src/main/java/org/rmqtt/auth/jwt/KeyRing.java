@@ -120,8 +120,8 @@ final class KeyRing implements AutoCloseable {
     /** A URL with user information or a query counts as a secret, so only its server is named. */
     private static String withoutSecrets(URI url) {
         boolean isSecret = url.getRawUserInfo() != null || url.getRawQuery() != null;
-        return url.getScheme() + "://" + HostAlias.reveal(url.getHost()) + (url.getPort() < 0 ? "" : ":" + url.getPort())
-                + (isSecret ? "" : url.getRawPath());
+        return url.getScheme() + "://" + HostAlias.reveal(url.getHost())
+                + (url.getPort() < 0 ? "" : ":" + url.getPort()) + (isSecret ? "" : url.getRawPath());
     }
 
     private static KeyRing ofFile(

@@ -48,9 +48,13 @@ class ClaimRulesTest {
 
     @Test
     void anOperatorCanSwitchTheExpiryOff() {
-        assertThat(admit(Map.of("validate_claims.exp", "false"), "bob", Map.of("exp", 1)).grant().endMillis())
+        assertThat(admit(Map.of("validate_claims.exp", "false"), "bob", Map.of("exp", 1))
+                        .grant()
+                        .endMillis())
                 .isEqualTo(Grant.NEVER);
-        assertThat(admit(Map.of("disconnect_if_expiry", "false"), "bob", valid(Map.of())).grant().endMillis())
+        assertThat(admit(Map.of("disconnect_if_expiry", "false"), "bob", valid(Map.of()))
+                        .grant()
+                        .endMillis())
                 .isEqualTo(Grant.NEVER);
     }
 
@@ -60,7 +64,8 @@ class ClaimRulesTest {
 
         assertThat(admit(Map.of(), "ada", claims).verifiedUsername()).isEqualTo("7");
         assertThat(admit(Map.of(), null, claims).verifiedUsername()).isEqualTo("7");
-        assertThat(admit(Map.of("username_claim", "preferred_username"), "ada", claims).verifiedUsername())
+        assertThat(admit(Map.of("username_claim", "preferred_username"), "ada", claims)
+                        .verifiedUsername())
                 .isEqualTo("bob");
         assertThat(admit(Map.of(), "ada", valid(Map.of())).verifiedUsername()).isNull();
     }
@@ -69,9 +74,11 @@ class ClaimRulesTest {
     void aBoundUserNameStaysButAnAlternativeValueBindsNothing() {
         Map<String, Object> settings = Map.of("validate_claims.name", new String[] {"${username}", "service"});
 
-        assertThat(admit(settings, "bob", valid(Map.of("sub", "7", "name", "bob"))).verifiedUsername())
+        assertThat(admit(settings, "bob", valid(Map.of("sub", "7", "name", "bob")))
+                        .verifiedUsername())
                 .isEqualTo("bob");
-        assertThat(admit(settings, "ada", valid(Map.of("sub", "7", "name", "service"))).verifiedUsername())
+        assertThat(admit(settings, "ada", valid(Map.of("sub", "7", "name", "service")))
+                        .verifiedUsername())
                 .isEqualTo("7");
         assertThatThrownBy(() -> admit(settings, "ada", valid(Map.of("name", "bob"))))
                 .hasMessageContaining("the name claim");
@@ -80,16 +87,21 @@ class ClaimRulesTest {
     @Test
     void theAccessListUsesTheReplacedName() {
         Map<String, Object> claims = valid(Map.of(
-                "sub", "bob", "acl", List.of(Map.of("permission", "allow", "action", "all", "topic", "${username}/#"))));
+                "sub",
+                "bob",
+                "acl",
+                List.of(Map.of("permission", "allow", "action", "all", "topic", "${username}/#"))));
 
-        assertThat(admit(Map.of(), "ada", claims).grant().rules().getFirst().filter()).isEqualTo("bob/#");
+        assertThat(admit(Map.of(), "ada", claims).grant().rules().getFirst().filter())
+                .isEqualTo("bob/#");
     }
 
     @Test
     void aTokenDoesNotRemainAsTheUserName() {
         Map<String, Object> settings = Map.of("from", "username");
 
-        assertThat(admit(settings, "token", valid(Map.of("sub", "bob"))).username()).isEqualTo("bob");
+        assertThat(admit(settings, "token", valid(Map.of("sub", "bob"))).username())
+                .isEqualTo("bob");
         assertThat(admit(settings, "token", valid(Map.of())).username()).isEmpty();
     }
 }

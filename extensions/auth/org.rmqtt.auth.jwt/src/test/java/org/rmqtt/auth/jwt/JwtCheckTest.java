@@ -50,7 +50,8 @@ class JwtCheckTest {
 
         assertThat(schema.read(Map.of("jwks", "https://idp/keys")).findings())
                 .containsExactly(Finding.invalid("jwks", ClaimRules.NO_AUDIENCE));
-        assertThat(schema.read(Map.of("jwks", "https://idp/keys", "allow_any_audience", "true")).findings())
+        assertThat(schema.read(Map.of("jwks", "https://idp/keys", "allow_any_audience", "true"))
+                        .findings())
                 .isEmpty();
     }
 }

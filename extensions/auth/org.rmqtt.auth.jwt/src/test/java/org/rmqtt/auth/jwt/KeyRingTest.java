@@ -27,7 +27,9 @@ class KeyRingTest {
 
     @BeforeEach
     void start() throws IOException, JoseException {
-        byte[] keys = new JsonWebKeySet(EcJwkGenerator.generateJwk(EllipticCurves.P256)).toJson().getBytes(UTF_8);
+        byte[] keys = new JsonWebKeySet(EcJwkGenerator.generateJwk(EllipticCurves.P256))
+                .toJson()
+                .getBytes(UTF_8);
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {

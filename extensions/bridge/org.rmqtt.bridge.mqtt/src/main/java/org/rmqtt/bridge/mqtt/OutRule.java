@@ -74,6 +74,8 @@ record OutRule(
     /** A control character in a publisher's name would make the other broker close the connection. */
     private static String valueInTopic(Parcel parcel, String placeholder) {
         String value = parcel.value(placeholder);
-        return placeholder.equals("clientid") || placeholder.equals("username") ? Topics.replaceControl(value, '_') : value;
+        return placeholder.equals("clientid") || placeholder.equals("username")
+                ? Topics.replaceControl(value, '_')
+                : value;
     }
 }
