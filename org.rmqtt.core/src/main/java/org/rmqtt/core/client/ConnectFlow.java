@@ -109,9 +109,11 @@ final class ConnectFlow {
         if (!first.version().isV5()
                 && first.username() == null
                 && first.password() != null
-                && !AuthenticationChain.acceptsPasswordWithoutUsername(services().hooks())) {
+                && !AuthenticationChain.acceptsPasswordWithoutUsername(
+                        services().hooks())) {
             client.violation(
-                    ReasonCode.MALFORMED_PACKET, "[MQTT3-3.1.2-22] the Password Flag is set without the User Name Flag");
+                    ReasonCode.MALFORMED_PACKET,
+                    "[MQTT3-3.1.2-22] the Password Flag is set without the User Name Flag");
             return;
         }
         // only the removal of its grant ends the session of a link
@@ -208,7 +210,8 @@ final class ConnectFlow {
         if (closed) {
             return;
         }
-        slot = new HandshakeSlot(connection, ClientNames.withoutToken(info), services().throttled());
+        slot = new HandshakeSlot(
+                connection, ClientNames.withoutToken(info), services().throttled());
         slot.acquire(
                 receivedBytes,
                 () -> {
@@ -755,7 +758,9 @@ final class ConnectFlow {
                         refusal.detail(),
                         refusal.reason());
         settle(Counter.CONNACK);
-        client.context().clientEvents().refused(ClientNames.withoutToken(info), connect, refusal.reason(), refusal.detail());
+        client.context()
+                .clientEvents()
+                .refused(ClientNames.withoutToken(info), connect, refusal.reason(), refusal.detail());
         if (!closed) {
             int most = check.maximumPacketSize();
             connection.close(

@@ -57,7 +57,11 @@ final class HookMatrix {
             row("Authenticator.clientId", HookScenarios::connect, "SUCCESS", "CLIENT_IDENTIFIER_NOT_VALID")
                     .invalid(null, Optional.of("\0"), Optional.of(TOO_LONG)),
             refuses("Authenticator.looksAtAnonymous", HookScenarios::connect),
-            row("Authenticator.acceptsPasswordWithoutUsername", HookScenarios::connectWithOnlyAPassword, "SUCCESS", "closed"),
+            row(
+                    "Authenticator.acceptsPasswordWithoutUsername",
+                    HookScenarios::connectWithOnlyAPassword,
+                    "SUCCESS",
+                    "closed"),
             harmless("Authenticator.review", HookScenarios::changeUsers, "open").invalid(INVALID_DECISIONS.toArray()),
             row("Authorizer.authorize PUBLISH", HookScenarios::deliver, DELIVERED, "SUCCESS NOT_AUTHORIZED 0")
                     .invalid(INVALID_VERDICTS.toArray())

@@ -83,10 +83,10 @@ final class ProductionChecklist {
         String console = "Save or set the web console's password";
         return List.of(
                 checked(
-                        "Refuse anonymous clients",
-                        listeners(
-                                each -> isReachable(each) && each.isTrue("allow_anonymous"),
-                                ".allow_anonymous is true"))
+                                "Refuse anonymous clients",
+                                listeners(
+                                        each -> isReachable(each) && each.isTrue("allow_anonymous"),
+                                        ".allow_anonymous is true"))
                         .withWarnings(weakTokenChecks()),
                 checked(
                         "Use TLS beyond loopback",
