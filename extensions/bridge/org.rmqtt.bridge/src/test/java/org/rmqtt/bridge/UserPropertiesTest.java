@@ -10,7 +10,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.MoreKeys;
-import org.rmqtt.api.config.MoreKeys.Key;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -22,9 +21,9 @@ class UserPropertiesTest {
 
     @MoreKeys(
             keys = {
-                @Key(name = "remote.forward_all_from", type = boolean.class, absent = "false"),
-                @Key(name = "remote.forward_all_publish", type = boolean.class, absent = "false"),
-                @Key(name = "remote.forward_user_properties", type = boolean.class, absent = "true")
+                @MoreKeys.Key(name = "remote.forward_all_from", type = boolean.class, absent = "false"),
+                @MoreKeys.Key(name = "remote.forward_all_publish", type = boolean.class, absent = "false"),
+                @MoreKeys.Key(name = "remote.forward_user_properties", type = boolean.class, absent = "true")
             })
     interface EntryKeys {}
 
