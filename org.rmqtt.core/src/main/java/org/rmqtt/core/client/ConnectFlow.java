@@ -106,6 +106,16 @@ final class ConnectFlow {
     // ---- checks
 
     private void begin(Connect first) {
+        if (!first.version().isV5()
+                && first.username() == null
+                && first.password() != null
+                && !AuthenticationChain.acceptsPasswordWithoutUsername(
+                        services().hooks())) {
+            client.violation(
+                    ReasonCode.MALFORMED_PACKET,
+                    "[MQTT3-3.1.2-22] the Password Flag is set without the User Name Flag");
+            return;
+        }
         // only the removal of its grant ends the session of a link
         connect = LinkIds.isDataSession(first.clientId()) ? resuming(first) : first;
         sessionClaim = new SessionClaim(this, client, contexts);
@@ -137,7 +147,7 @@ final class ConnectFlow {
             check = new ConnectCheck(
                     first, info.connection().policy(), contexts.limits().maxWillBytes());
         }
-        client.context().clientEvents().connectReceived(info, connect);
+        client.context().clientEvents().connectReceived(ClientNames.withoutToken(info), connect);
         Refusal refusal = check.refusal();
         Refusal closure = contexts.limits().closure();
         if (closure != null) {
@@ -157,7 +167,7 @@ final class ConnectFlow {
             refusal = new Refusal(ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are disabled");
         } else if (refusal == null) {
             refusal = linkLogin == null
-                    ? AuthenticationChain.attemptBarred(services().hooks(), info)
+                    ? AuthenticationChain.attemptBarred(services().hooks(), ClientNames.withoutToken(info))
                     : linkLogin.refusal(client.context().env().nanoTime());
         }
         if (refusal != null) {
@@ -201,7 +211,8 @@ final class ConnectFlow {
         if (closed) {
             return;
         }
-        slot = new HandshakeSlot(connection, info, services().throttled());
+        slot = new HandshakeSlot(
+                connection, ClientNames.withoutToken(info), services().throttled());
         slot.acquire(
                 receivedBytes,
                 () -> {
@@ -263,8 +274,19 @@ final class ConnectFlow {
         if (closed) {
             return;
         }
+        String claimedName = info.username();
         AuthDecision.Allow admission = (AuthDecision.Allow) login.decision();
         info = info.with(admission);
+        Refusal byName = ClientNames.refusal(
+                info.clientId(), info.username(), connection.info().policy());
+        if (byName == null && !Objects.equals(claimedName, info.username())) {
+            // before the claim, which would take over the session
+            byName = AuthenticationChain.barred(services().hooks(), info);
+        }
+        if (byName != null) {
+            refuse(byName);
+            return;
+        }
         if (info.grant().endMillis() <= client.context().env().systemMillis()) {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
@@ -763,7 +785,9 @@ final class ConnectFlow {
                         refusal.reason(),
                         advice);
         settle(Counter.CONNACK);
-        client.context().clientEvents().refused(info, connect, refusal.reason(), refusal.detail());
+        client.context()
+                .clientEvents()
+                .refused(ClientNames.withoutToken(info), connect, refusal.reason(), refusal.detail());
         if (!closed) {
             int most = check.maximumPacketSize();
             connection.close(

@@ -99,6 +99,13 @@ final class ProductionChecklist {
                 securityPlugins());
     }
 
+    private List<String> weakTokenChecks() {
+        return startedWith("allow_any_audience")
+                .flatMap(plugin -> TokenSettings.risks(Configured.plugin(loaded, plugin)).stream()
+                        .map(risk -> plugin + ": " + risk))
+                .toList();
+    }
+
     private ChecklistItem securityPlugins() {
         List<String> disabled = Configured.of(loaded, Catalog.PLUGINS_PID).texts("disabled_default_startups");
         Predicate<String> isShipped = plugin -> DefaultPlugins.SECURITY.contains(plugin)
