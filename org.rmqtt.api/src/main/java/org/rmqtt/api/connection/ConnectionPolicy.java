@@ -35,7 +35,7 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
 
     /** What a client gets that uses the client id of another identity's session; key {@code session_takeover}. */
     public enum SessionTakeover {
-        /** The session without its direct messages, if the client may have all its subscriptions; otherwise a new session. */
+        /** The session, if the client may have all its subscriptions and no plug-in addresses messages to it; otherwise a refusal. */
         AUTHORIZED,
         /** A refusal. */
         REFUSE,

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -92,6 +93,32 @@ final class SessionTaker implements SessionFetcher {
     }
 
     @Override
+    public CompletableFuture<Optional<Command.Import>> describe(String clientId) {
+        if (holders(clientId).isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        RequestProto.Builder request =
+                PeerNode.request(RequestProto.Kind.DESCRIBE).setClientId(clientId);
+        return CompletableFuture.completedFuture(clientId)
+                .thenComposeAsync(
+                        id -> inLine(() -> OwnNode.all(holders(id).stream()
+                                .filter(PeerNode::isQuick)
+                                .map(peer -> peer.ask(request, PeerNode.PATIENCE_MILLIS)))),
+                        host.thread())
+                .thenApply(answers -> answers.stream()
+                        .map(SessionGiver::session)
+                        .filter(Objects::nonNull)
+                        .findFirst())
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    private List<PeerNode> holders(String clientId) {
+        return mesh.peers()
+                .filter(peer -> peer.announced.clients.containsKey(clientId))
+                .toList();
+    }
+
+    @Override
     public void whenAnnounced(SessionLoop loop, Runnable then) {
         host.thread().execute(() -> mesh.told().thenRunAsync(then, loop::execute));
     }
@@ -126,7 +153,7 @@ final class SessionTaker implements SessionFetcher {
                                 host.thread()));
     }
 
-    private CompletableFuture<Boolean> inLine(Supplier<CompletableFuture<Boolean>> step) {
+    private <T> CompletableFuture<T> inLine(Supplier<CompletableFuture<T>> step) {
         CompletableFuture<Void> turn = new CompletableFuture<>();
         if (underWay++ < AT_ONCE) {
             turn.complete(null);
@@ -144,9 +171,7 @@ final class SessionTaker implements SessionFetcher {
 
     /** A session that is not known here, or whose node does not answer, ends when that hears of the new one. */
     private CompletableFuture<Boolean> endElsewhere(String clientId) {
-        List<PeerNode> holders = mesh.peers()
-                .filter(peer -> peer.announced.clients.containsKey(clientId))
-                .toList();
+        List<PeerNode> holders = holders(clientId);
         return holders.isEmpty()
                 ? CompletableFuture.completedFuture(true)
                 : inLine(() -> OwnNode.all(holders.stream()

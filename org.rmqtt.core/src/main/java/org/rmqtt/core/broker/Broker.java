@@ -113,6 +113,11 @@ public final class Broker implements AutoCloseable {
     private final JournalBinding keeper;
     private final Feeds feeds;
     private final NodeLinkQueues linkQueues;
+    private final ObligationRunner obligations;
+
+    /** The version of the authorizers for which the pending wills were last reviewed; confined to the first loop. */
+    private int reviewedAuthorizers;
+
     private final BroadcastNode broadcast;
     private final Passage passage = new Passage();
     private final StateMeter stateMeter = new StateMeter(this);
@@ -155,7 +160,7 @@ public final class Broker implements AutoCloseable {
         Presence presence = new Presence(env, nodeId, events, registry);
         services = new SessionServices(
                 env, log, registry, hooks, events, retained, delayed, side, wills, throttled, presence);
-        ObligationRunner obligations = new ObligationRunner(env, nodeId, wills);
+        obligations = new ObligationRunner(env, nodeId, wills);
         obligations.start(log, this::willsOf);
         obligations.exemptFromExpiry(
                 id -> NodeLinkQueues.outlivesExpiry(id, routing.current().client(id)));
@@ -259,12 +264,21 @@ public final class Broker implements AutoCloseable {
         }
     }
 
+    private void reviewWills() {
+        int version = hooks.authorizers().version();
+        if (version != reviewedAuthorizers) {
+            reviewedAuthorizers = version;
+            obligations.reviewWills(loops.get(0));
+        }
+    }
+
     private void measureState() {
         if (!closed) {
             checkpoints.tick();
             stateMeter.sample();
             space.tick();
             eviction.tick();
+            reviewWills();
             SessionViews.reviewLimits(
                     Stream.concat(routing().full().clients().stream(), routing().slow().clients().stream())
                             .map(registry::get)

@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.log.WillPublisher;
@@ -12,6 +13,11 @@ record PersistentWills(SessionWills wills, PersistentClients clients, Passage pa
     @Override
     public SessionLoop loop() {
         return wills.loop();
+    }
+
+    @Override
+    public void authorize(Obligation will, Consumer<Boolean> isAllowed) {
+        wills.authorize(will, isAllowed);
     }
 
     @Override

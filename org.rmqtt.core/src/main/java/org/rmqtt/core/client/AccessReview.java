@@ -2,6 +2,7 @@ package org.rmqtt.core.client;
 
 import java.util.Objects;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
@@ -10,6 +11,9 @@ import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionNotes;
+import org.rmqtt.state.Subscription;
 
 /** Lets rules and users that change act on one connected client. Confined to its loop. */
 final class AccessReview {
@@ -27,7 +31,12 @@ final class AccessReview {
 
     private int retryInSeconds;
     private boolean isChecking;
-    private boolean isWillDenied;
+
+    /** The version of the authorizers that were last asked about the will. */
+    private int willVersion;
+
+    /** Null until the client is connected, and if it has no will. */
+    private WillPermission willPermission;
 
     /** For a client that has just been let in; the will may be null. */
     AccessReview(
@@ -41,11 +50,25 @@ final class AccessReview {
         letInBy = login.by();
         usersVersion = login.version();
         checkedAt = client.authorization().stamp();
+        willVersion = client.context().services().hooks().authorizers().version();
+    }
+
+    /** The client has its session, with this will or null. */
+    void onConnected(Will stored) {
+        Session session = client.session();
+        if (stored != null) {
+            willPermission = new WillPermission(session, client.nodeAccess(), will, stored, willVersion);
+        }
+        session.history().setWillAuthorization(willPermission);
+        if (session.hasDeniedWillNote()) {
+            // the note is about an earlier connection
+            SessionNotes.remove(session, Subscription.DENIED_WILL, () -> client.isOpen() && !isWillDenied());
+        }
     }
 
     /** Whether the client may not publish its will any more. */
     boolean isWillDenied() {
-        return isWillDenied;
+        return willPermission != null && willPermission.isDenied();
     }
 
     /** Once a second. */
@@ -101,7 +124,8 @@ final class AccessReview {
             checkedAt = client.authorization().stamp();
             client.session().outbound().restrict(client.authorization().readable());
             isChecking = true;
-            Permission permission = will == null
+            willVersion = hooks.authorizers().version();
+            Permission permission = willPermission == null
                     ? Permission.UNDISPUTED
                     : client.authorization().decide(will, this::willChecked);
             if (permission != null) {
@@ -134,10 +158,13 @@ final class AccessReview {
     }
 
     private void willChecked(Permission permission) {
-        if (permission.isCertain()) {
-            isWillDenied = !permission.allowed();
-        } else {
+        if (!client.isOpen()) {
+            return;
+        }
+        if (!permission.isCertain()) {
             later();
+        } else if (willPermission != null) {
+            willPermission.reviewed(client, permission.allowed(), willVersion);
         }
         if (client.link() == null && client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)) {
             client.session().outbound().allowAll();

@@ -39,6 +39,7 @@ import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Claimant;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
@@ -71,6 +72,7 @@ final class ConnectFlow {
     private Will will;
     private PropertySet accepted;
     private EnhancedAuthFlow enhanced;
+    private OwnerCheck owner;
     private SubscriptionCheck inherited;
     private boolean closed;
     private boolean settled;
@@ -301,6 +303,7 @@ final class ConnectFlow {
             return;
         }
         client.letIn(info, login, request, tenantsVersion);
+        owner = new OwnerCheck(this, client, info, ConnectCheck.username(connect, connection.info()));
         Permission permission =
                 will == null ? Permission.UNDISPUTED : client.authorization().decide(request, this::willAuthorized);
         if (permission != null) {
@@ -385,24 +388,27 @@ final class ConnectFlow {
         } else if (fetcher == null || connection.info().isInner()) {
             checkSession();
         } else {
-            long fetchNanos = client.context().env().nanoTime();
-            PluginAnswers.on(
-                    connection.loop(),
-                    fetcher.fetch(info.clientId(), connect.cleanStart() && !refusesTakeover()),
-                    done -> {
-                        fetched = done;
-                        sessionClaim.onFetched(fetchNanos);
-                        if (closed) {
-                            done.run();
-                        } else {
-                            checkSession();
-                        }
-                    },
-                    failure -> refuse(new Refusal(
-                            ReasonCode.SERVER_UNAVAILABLE,
-                            Objects.requireNonNullElse(failure.getCause(), failure)
-                                    .getMessage())));
+            owner.checkOtherNodes(fetcher, () -> fetchSession(fetcher));
         }
+    }
+
+    private void fetchSession(SessionFetcher fetcher) {
+        long fetchNanos = client.context().env().nanoTime();
+        PluginAnswers.on(
+                connection.loop(),
+                fetcher.fetch(info.clientId(), connect.cleanStart() && !refusesTakeover()),
+                done -> {
+                    fetched = done;
+                    sessionClaim.onFetched(fetchNanos);
+                    if (closed) {
+                        done.run();
+                    } else {
+                        checkSession();
+                    }
+                },
+                failure -> refuse(new Refusal(
+                        ReasonCode.SERVER_UNAVAILABLE,
+                        Objects.requireNonNullElse(failure.getCause(), failure).getMessage())));
     }
 
     private boolean refusesTakeover() {
@@ -422,7 +428,9 @@ final class ConnectFlow {
     }
 
     private boolean needsSubscriptionCheck() {
+        ClientRecord known = client.context().delivery().routing().client(info.clientId());
         return !client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
+                || (known != null && known.hasNotes() && !connection.info().isInner())
                 || client.link() != null
                 || !services().hooks().filterInterceptors().isEmpty()
                 || client.context().delivery().backlog().isOn();
@@ -442,9 +450,21 @@ final class ConnectFlow {
         if (checked.isCertain()) {
             admit();
         } else {
-            refuse(new Refusal(
-                    ReasonCode.SERVER_UNAVAILABLE,
-                    "authorization of the session's subscriptions is temporarily unavailable"));
+            refuse(SubscriptionCheck.UNAVAILABLE);
+        }
+    }
+
+    /** The log has refused the claim, because another identity owns the session. */
+    void onOtherIdentity() {
+        if (!closed) {
+            owner.onOtherIdentity(contexts.largeSessions(), this::admit);
+        }
+    }
+
+    /** The client is authorized for the subscriptions of another identity's session. */
+    void inherits(SubscriptionCheck checked) {
+        if (resumes()) {
+            inherited = checked;
         }
     }
 
@@ -563,7 +583,7 @@ final class ConnectFlow {
                         ? willBytes
                         : StateWeight.SESSION
                                 + StateWeight.client(info.clientId(), check.sessionExpirySeconds() > 0, willBytes)
-                                + StateWeight.lastConnect(lastConnect().size()));
+                                + StateWeight.lastConnect(lastConnect(true).size()));
         boolean fits = exists ? budget.reserveToResume(bytes, will != null) : budget.reserve(bytes);
         return fits ? bytes : -1;
     }
@@ -572,6 +592,8 @@ final class ConnectFlow {
 
     Command.Claim claimCommand(long fence) {
         SessionServices services = client.context().services();
+        Claimant claimant = owner.claimant();
+        LastConnect last = lastConnect(claimant.identity() != 0 && linkLogin == null);
         return new Command.Claim(
                 services.node(),
                 info.clientId(),
@@ -582,9 +604,9 @@ final class ConnectFlow {
                 info.connection().policy().delivery().maxQueueMessages(),
                 client.context().env().currentTimeMillis(),
                 services.cluster().inboxes().silentNodes(),
-                Claimants.of(info, inherited == null || inherited.allowsAll()),
+                claimant,
                 fence,
-                site == null ? lastConnect() : site.stored(lastConnect()),
+                site == null ? last : site.stored(last),
                 services.presence().numbers().now());
     }
 
@@ -593,11 +615,12 @@ final class ConnectFlow {
         return site;
     }
 
-    private LastConnect lastConnect() {
+    private LastConnect lastConnect(boolean isOwnerVerified) {
         return expirySeconds() == 0 || connection.info().isInner()
                 ? LastConnect.NONE
                 : LastConnects.of(
                         info,
+                        isOwnerVerified,
                         connect.cleanStart(),
                         check.keepAliveSeconds(),
                         client.context().env().currentTimeMillis());
@@ -683,9 +706,11 @@ final class ConnectFlow {
             client.link().onConnected();
         }
         claimed.outbound().restrict(client.authorization().readable(), claim.inheritedMillis());
+        client.review().onConnected(will);
         if (inherited == null) {
             claimed.outbound().allowAll();
         } else if (claim.sessionPresent()) {
+            claimed.outbound().withholdInherited();
             inherited.enforce();
             EarlierMessages.resumed(claimed, inherited.allowedTexts());
         }

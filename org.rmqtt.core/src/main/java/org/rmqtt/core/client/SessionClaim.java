@@ -191,7 +191,7 @@ final class SessionClaim {
             isRetry = true;
             resubmit();
         } else if (refusal == Reason.OTHER_IDENTITY) {
-            flow.refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "the client id belongs to another identity"));
+            flow.onOtherIdentity();
         } else if (refusal == Reason.CONTESTED) {
             onContested();
         } else if (isLeftBehindMeanwhile()) {

@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.RewrittenFilters;
@@ -14,6 +16,9 @@ import org.rmqtt.core.session.Session;
 
 /** Asks whether a client may have the subscriptions of its session, one after the other. Confined to the connection's loop. */
 final class SubscriptionCheck {
+    static final Refusal UNAVAILABLE = new Refusal(
+            ReasonCode.SERVER_UNAVAILABLE, "authorization of the session's subscriptions is temporarily unavailable");
+
     private static final int STEP = 256;
 
     private final ClientConnection client;
@@ -38,6 +43,11 @@ final class SubscriptionCheck {
                     check.isCertain = false;
                     check.begin(List.of());
                 });
+    }
+
+    /** The same for the subscriptions of a session that another node has. */
+    static void run(ClientConnection client, List<RouteView> subscriptions, Consumer<SubscriptionCheck> then) {
+        new SubscriptionCheck(client, then).begin(subscriptions);
     }
 
     private void begin(List<RouteView> subscriptions) {
@@ -101,7 +111,10 @@ final class SubscriptionCheck {
 
     /** Whether the rules allow all. One to a reserved topic does not count: delivery never crosses a tenant's boundary. */
     boolean allowsAll() {
-        return denied.values().stream().allMatch(Permission.RESERVED::equals);
+        // an authorizer that filters messages accepts any subscription, so the filter is tested like a topic
+        Predicate<String> readable = client.authorization().readable();
+        return denied.values().stream().allMatch(Permission.RESERVED::equals)
+                && (readable == null || allowed.stream().allMatch(readable));
     }
 
     /** How many there were. */
@@ -112,7 +125,10 @@ final class SubscriptionCheck {
     /** Ends those that are denied; what they have brought is not sent any more. The session is attached. */
     void enforce() {
         Session session = client.session();
-        notes.forEach(note -> session.rewritten().read(note));
+        for (String note : notes) {
+            session.rewritten().read(note);
+            session.outbound().readNote(note);
+        }
         denied.forEach((subscription, permission) -> {
             client.denied(request(subscription), permission);
             client.context().counters().add(Counter.SUBSCRIPTION_REVOKED);

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,9 @@ public final class ObligationRunner implements StateObserver {
     private static final long LONGEST_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private static final long RETRY_MILLIS = 2000;
+
+    /** So many obligations are inspected in one turn after the rules have changed. */
+    private static final int REVIEW_BATCH = 512;
 
     private final Environment env;
     private final long ownNode;
@@ -166,7 +170,38 @@ public final class ObligationRunner implements StateObserver {
         if (obligation.isWill() && obligation.dueMillis() <= timeMillis) {
             publishSoon(obligation, publisher);
         } else {
-            publisher.loop().execute(() -> await(obligation, publisher));
+            publisher.loop().execute(() -> {
+                await(obligation, publisher);
+                dropIfDenied(obligation, publisher);
+            });
+        }
+    }
+
+    /** The rules have changed: drops the delayed wills that they deny, so that no other node or process publishes them. On that loop. */
+    public void reviewWills(SessionLoop loop) {
+        reviewWills(open.values().iterator(), loop);
+    }
+
+    private void reviewWills(Iterator<Obligation> left, SessionLoop loop) {
+        for (int i = 0; i < REVIEW_BATCH && left.hasNext(); i++) {
+            Obligation next = left.next();
+            if (next.isWill()) {
+                WillPublisher publisher = publishers.apply(next.clientId());
+                publisher.loop().execute(() -> dropIfDenied(next, publisher));
+            }
+        }
+        if (left.hasNext()) {
+            loop.afterInput(() -> reviewWills(left, loop));
+        }
+    }
+
+    private void dropIfDenied(Obligation obligation, WillPublisher publisher) {
+        if (obligation.isWill() && !inProgress.contains(obligation.number())) {
+            publisher.authorize(obligation, isAllowed -> {
+                if (!isAllowed && inProgress.add(obligation.number())) {
+                    report(obligation, publisher);
+                }
+            });
         }
     }
 
@@ -226,7 +261,13 @@ public final class ObligationRunner implements StateObserver {
     }
 
     private void publish(Obligation will, WillPublisher publisher) {
-        publisher.publish(will, () -> report(will, publisher));
+        publisher.authorize(will, isAllowed -> {
+            if (isAllowed) {
+                publisher.publish(will, () -> report(will, publisher));
+            } else {
+                report(will, publisher);
+            }
+        });
     }
 
     private void report(Obligation will, WillPublisher publisher) {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.log;
 
+import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.state.Obligation;
 
@@ -7,6 +8,9 @@ import org.rmqtt.state.Obligation;
 public interface WillPublisher {
     /** The loop on which the client's messages were published. */
     SessionLoop loop();
+
+    /** Decides whether the client may still publish a will; on the loop, where the verdict comes at once or later. */
+    void authorize(Obligation will, Consumer<Boolean> isAllowed);
 
     /**
      * Publishes a will, unless the client has left in a way that discards it; on the loop.

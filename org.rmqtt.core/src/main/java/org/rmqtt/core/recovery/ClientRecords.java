@@ -27,7 +27,7 @@ final class ClientRecords {
                 client.timeMillis(),
                 client.expirySeconds(),
                 client.maxQueue(),
-                client.will(),
+                client.isWillDenied(client.will()) ? null : client.will(),
                 client.ownership(),
                 client.lastConnect());
     }

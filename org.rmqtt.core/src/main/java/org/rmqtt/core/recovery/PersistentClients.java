@@ -215,7 +215,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         }
         forget();
         for (Obligation owed : alone.obligations()) {
-            if (owed.isWill()) {
+            if (owed.isWill() && !owed.isDenied()) {
                 long record = earlier.useWill(owed.will());
                 long number = earlier.messageNumberOf(owed.will());
                 wills.put(owed.number(), record == 0 ? append(owed, newWillNumber()) : new StoredWill(record, number));
@@ -318,6 +318,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
 
     @Override
     public void subscribed(ClientRecord client, Subscription subscription) {
+        rewriteWill(client, subscription);
         if (client.expirySeconds() > 0 && journal != null) {
             Kept kept = clients.get(client.clientId());
             if (kept == null) {
@@ -330,6 +331,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
 
     @Override
     public void replaced(ClientRecord client, Subscription subscription) {
+        rewriteWill(client, subscription);
         Long old = record(client, subscription);
         if (old != null) {
             keep(clients.get(client.clientId()), subscription);
@@ -339,6 +341,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
 
     @Override
     public void unsubscribed(ClientRecord client, Subscription subscription) {
+        rewriteWill(client, subscription);
         Long old = record(client, subscription);
         if (old != null) {
             Kept kept = clients.get(client.clientId());
@@ -348,6 +351,20 @@ public final class PersistentClients implements PersistentPart, StateObserver {
             }
             unsubscribed.add(old);
             isPromise = true;
+        }
+    }
+
+    /** The record of a client has its will only while that is not denied. */
+    private void rewriteWill(ClientRecord client, Subscription changed) {
+        if (client.will() != null
+                && !client.isEnding()
+                && journal != null
+                && changed.text().equals(Subscription.DENIED_WILL)) {
+            Kept kept = clients.get(client.clientId());
+            if (kept != null) {
+                write(kept, client);
+                isPromise = true;
+            }
         }
     }
 
@@ -392,7 +409,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
 
     @Override
     public void obliged(Obligation obligation, long timeMillis) {
-        if (obligation.isWill() && journal != null) {
+        if (obligation.isWill() && !obligation.isDenied() && journal != null) {
             StoredWill old = wills.get(obligation.number());
             wills.put(obligation.number(), append(obligation, old == null ? newWillNumber() : old.messageNumber()));
             drop(old == null ? 0 : old.record());

@@ -29,6 +29,9 @@ public final class ConnectionHistory {
     /** Null unless a connection has taken the session over while a will was pending. */
     private @Nullable DiscardedWills discardedWills;
 
+    /** Null unless the last connection had a will. */
+    private @Nullable WillAuthorization willAuthorization;
+
     ConnectionHistory(long nowMillis) {
         createdSeconds = seconds(nowMillis);
     }
@@ -53,6 +56,16 @@ public final class ConnectionHistory {
     /** How the last connection ended, or null; any thread. */
     public @Nullable Leaving leaving() {
         return leaving;
+    }
+
+    /** Sets who decides on the will of a new connection; null if it has none. */
+    public void setWillAuthorization(@Nullable WillAuthorization authorization) {
+        willAuthorization = authorization;
+    }
+
+    @Nullable
+    WillAuthorization willAuthorization() {
+        return willAuthorization;
     }
 
     /** A connection takes the session over; {@code hasPendingWills} if the shared state still has wills of earlier ones. */

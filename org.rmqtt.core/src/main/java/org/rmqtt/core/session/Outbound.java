@@ -32,6 +32,9 @@ public final class Outbound {
     /** A connected client is likely to acknowledge a message before it would be written if no more than these wait before it. */
     private static final int SOON = 64;
 
+    /** So many queued messages are dropped in one turn, instead of being sent. */
+    private static final int MAX_DROPS_PER_TURN = 1024;
+
     private final Session session;
 
     // lives as long as the session
@@ -62,6 +65,9 @@ public final class Outbound {
 
     /** Whether the last message that is kept was left for the client to be quicker than the journal. */
     private boolean isDeferring;
+
+    /** Whether dropping queued messages continues in a later turn. */
+    private boolean hasYielded;
 
     // lives as long as the connection
     private Connection connection;
@@ -515,9 +521,10 @@ public final class Outbound {
         if (connection != null && connection.isWritable()) {
             memory.taken();
         }
-        if (connection == null || inflight.isResending() && !inflight.resend()) {
+        if (connection == null || hasYielded || inflight.isResending() && !inflight.resend()) {
             return;
         }
+        int drops = 0;
         long now = queue.isEmpty() ? 0 : session.context().env().currentTimeMillis();
         for (Queued next = queue.peek(); next != null; next = queue.peek()) {
             if (isExpired(next, now)) {
@@ -535,6 +542,9 @@ public final class Outbound {
                         next.stored(),
                         next.position())) {
                     counters().delivered(next.message().createdMillis(), attachedMillis);
+                } else if (++drops == MAX_DROPS_PER_TURN) {
+                    yieldTurn();
+                    return;
                 }
             } else {
                 reserveIfStarved(next);
@@ -544,9 +554,26 @@ public final class Outbound {
         if (debt != null && queue.isEmpty() && debt.send()) {
             debt = null;
         }
-        if (revoked != null && !revoked.isRouted() && queue.isEmpty() && debt == null && held == null) {
-            revoked = null;
+        if (revoked != null && revoked.mayEnd() && !mayHaveRevokedMessages()) {
+            revoked.end(() -> revoked = null);
         }
+    }
+
+    private boolean mayHaveRevokedMessages() {
+        return !queue.isEmpty()
+                || debt != null
+                || held != null
+                || inflight.window().anyMatch(sent -> sent.message != null && revoked.withholds(sent.message));
+    }
+
+    private void yieldTurn() {
+        hasYielded = true;
+        session.loop().afterInput(() -> {
+            hasYielded = false;
+            if (!session.isEnded()) {
+                drain();
+            }
+        });
     }
 
     /** The delivery of the first queued message begins now, although it is sent only after a commit. */
@@ -616,13 +643,35 @@ public final class Outbound {
 
     /** What a subscription has brought is not sent; gives what to run on the loop when it has ended. */
     public Runnable withhold(String filter) {
-        Revoked now = revoked == null ? new Revoked() : revoked;
-        revoked = now;
+        Revoked now = revoked();
         now.add(filter);
         return () -> {
             now.unsubscribed(filter);
             drain();
         };
+    }
+
+    /** Takes in a note of the session, if it is that of a revoked subscription. */
+    public void readNote(String note) {
+        if (Revoked.isNote(note)) {
+            revoked().restore(note);
+        }
+    }
+
+    /** Of the messages that were queued for another identity, only those of an allowed subscription are sent. */
+    public void withholdInherited() {
+        if (inheritedMillis != 0) {
+            revoked().setInheritedMillis(inheritedMillis);
+        }
+    }
+
+    private Revoked revoked() {
+        revoked = revoked == null ? new Revoked(session) : revoked;
+        return revoked;
+    }
+
+    int revokedNotes() {
+        return revoked == null ? 0 : revoked.noteCount();
     }
 
     /** What a filter matches is not withheld. */
@@ -643,9 +692,11 @@ public final class Outbound {
         }
     }
 
-    /** Nothing is withheld. */
+    /** The client may have all subscriptions that it still has. */
     public void allowAll() {
-        revoked = null;
+        if (revoked != null) {
+            revoked.allowRouted();
+        }
     }
 
     /** Sets the topics that the client may receive; null for all. */
@@ -676,7 +727,7 @@ public final class Outbound {
     }
 
     boolean isWithheld(Message message) {
-        return revoked != null && revoked.withholds(message.topic())
+        return revoked != null && revoked.withholds(message)
                 || inheritedMillis != 0
                         && message.createdMillis() <= inheritedMillis
                         && DirectTopics.is(message.topic())

@@ -28,6 +28,7 @@ import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.LastConnect;
+import org.rmqtt.state.Subscription;
 
 /**
  * The session of one client on this node, MQTT 5.0 section 4.1. It belongs to one loop for its whole life; a connection
@@ -306,7 +307,17 @@ public final class Session extends MergingRecipient implements LocalClient {
 
     /** How many of its {@link #subscriptions} are notes. */
     public int rewrites() {
-        return (rewritten == null ? 0 : rewritten.size()) + (rejectsPublishers() ? 1 : 0) + (slowsLinks() ? 1 : 0);
+        return (rewritten == null ? 0 : rewritten.size())
+                + (rejectsPublishers() ? 1 : 0)
+                + (slowsLinks() ? 1 : 0)
+                + outbound.revokedNotes()
+                + (hasDeniedWillNote() ? 1 : 0);
+    }
+
+    /** Whether the shared state has the note {@link Subscription#DENIED_WILL}; any thread. */
+    public boolean hasDeniedWillNote() {
+        ClientRecord record = record();
+        return record != null && record.options(Subscription.DENIED_WILL) != null;
     }
 
     /** Sets whether the node to which this session forwards its messages is full. */

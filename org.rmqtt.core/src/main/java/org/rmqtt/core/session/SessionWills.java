@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -30,6 +31,16 @@ public final class SessionWills implements WillPublisher {
     @Override
     public SessionLoop loop() {
         return session.loop();
+    }
+
+    @Override
+    public void authorize(Obligation will, Consumer<Boolean> isAllowed) {
+        WillAuthorization authorization = session.history().willAuthorization();
+        if (will.isDenied() || authorization == null) {
+            isAllowed.accept(!will.isDenied());
+        } else {
+            authorization.authorize(will.will(), isAllowed);
+        }
     }
 
     @Override

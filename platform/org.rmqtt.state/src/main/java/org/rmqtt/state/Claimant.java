@@ -16,7 +16,7 @@ public record Claimant(long identity, Takeover takeover) {
         SHARE,
         /** The session continues, without the messages that were addressed to its previous holder. */
         INHERIT,
-        /** The session ends, as with a clean start. */
+        /** The session ends, as with a clean start. Only earlier releases submit this. */
         DISCARD,
         /** The claim is refused. */
         REFUSE

@@ -32,7 +32,7 @@ public final class ClientRecord {
     volatile LastConnect lastConnect = LastConnect.NONE;
 
     volatile InboxPlace inbox;
-    Ownership ownership = Ownership.NONE;
+    volatile Ownership ownership = Ownership.NONE;
 
     /** The last image that has it, or needs it no more. */
     int cut;
@@ -119,12 +119,18 @@ public final class ClientRecord {
         return will;
     }
 
+    /** Whether the client has lost the permission for a will. An earlier release does not know that, so no rule may depend on it. */
+    public boolean isWillDenied(Will candidate) {
+        SubscriptionOptions note = candidate == null ? null : options(Subscription.DENIED_WILL);
+        return note != null && note.subscriptionId() == Subscription.deniedWillId(candidate.topic());
+    }
+
     /** Where the inbox is kept; null for a clean session and below level 3. Any thread. */
     public InboxPlace inbox() {
         return inbox;
     }
 
-    /** Which identity holds the session. */
+    /** Which identity holds the session; any thread. */
     public Ownership ownership() {
         return ownership;
     }
@@ -168,6 +174,12 @@ public final class ClientRecord {
     public int subscriptionCount() {
         SubscriptionSet current = subscriptions;
         return current == null ? 0 : current.sizeWithoutNotes();
+    }
+
+    /** Whether it has a {@linkplain Subscription#NOTE note}; any thread. */
+    public boolean hasNotes() {
+        SubscriptionSet current = subscriptions;
+        return current != null && current.hasNotes();
     }
 
     /** Whether it has a subscription or a note; any thread. */

@@ -12,9 +12,16 @@ import org.rmqtt.api.packet.Will;
  * @param clientId the client that it is about
  * @param epoch the epoch of that client when it was made
  * @param will the will to publish, or null for the expiry of the session
+ * @param isDenied the will is to be completed without being published. No part of the state, which must equal that of an earlier release
  */
-public record Obligation(long id, long nodeId, long dueMillis, String clientId, long epoch, Will will) {
+public record Obligation(
+        long id, long nodeId, long dueMillis, String clientId, long epoch, Will will, boolean isDenied) {
     private static final int IDS_PER_INDEX_BITS = 24;
+
+    /** An expiry, or a will that is not known to be denied. */
+    public Obligation(long id, long nodeId, long dueMillis, String clientId, long epoch, Will will) {
+        this(id, nodeId, dueMillis, clientId, epoch, will, false);
+    }
 
     /** The first id of those that the command of a log index makes. */
     public static long firstId(long index) {
@@ -32,6 +39,6 @@ public record Obligation(long id, long nodeId, long dueMillis, String clientId, 
     }
 
     Obligation assignedTo(long otherNode) {
-        return new Obligation(id, otherNode, dueMillis, clientId, epoch, will);
+        return new Obligation(id, otherNode, dueMillis, clientId, epoch, will, isDenied);
     }
 }

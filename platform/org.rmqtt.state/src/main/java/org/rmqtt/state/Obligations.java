@@ -97,7 +97,14 @@ final class Obligations {
     }
 
     private Obligation make(ClientRecord client, long dueMillis, Will will) {
-        return new Obligation(nextId++, client.owner.id(), dueMillis, client.clientId(), client.epoch, will);
+        return new Obligation(
+                nextId++,
+                client.owner.id(),
+                dueMillis,
+                client.clientId(),
+                client.epoch,
+                will,
+                client.isWillDenied(will));
     }
 
     /** Keeps an obligation in its newest form. */
@@ -115,7 +122,13 @@ final class Obligations {
             Obligation old = pending.get(client.clientId());
             if (old != null) {
                 put(new Obligation(
-                        old.id(), client.owner.id(), old.dueMillis(), old.clientId(), client.epoch, old.will()));
+                        old.id(),
+                        client.owner.id(),
+                        old.dueMillis(),
+                        old.clientId(),
+                        client.epoch,
+                        old.will(),
+                        old.isDenied()));
             }
         }
     }
@@ -124,7 +137,7 @@ final class Obligations {
     void hastenWill(String clientId, long timeMillis) {
         Obligation old = wills.remove(clientId);
         if (old != null) {
-            put(new Obligation(old.id(), old.nodeId(), timeMillis, clientId, old.epoch(), old.will()));
+            put(new Obligation(old.id(), old.nodeId(), timeMillis, clientId, old.epoch(), old.will(), old.isDenied()));
         }
     }
 

@@ -20,6 +20,11 @@ public final class Subscription {
     /** The note of a session whose queue is full and rejects publishers. */
     public static final String FULL = NOTE + "full";
 
+    /** The note of a session whose connected client may no longer publish its will; see {@link ClientRecord#isWillDenied}. */
+    public static final String DENIED_WILL = NOTE + "denied-will";
+
+    private static final int MAX_SUBSCRIPTION_ID = 268_435_455;
+
     private final Object filter;
     private SubscriptionOptions options;
     private Object route;
@@ -28,6 +33,11 @@ public final class Subscription {
     Subscription(TopicFilter filter, SubscriptionOptions options) {
         this.filter = PackedFilter.pack(filter);
         this.options = options;
+    }
+
+    /** The subscription identifier that ties the note {@link #DENIED_WILL} to a will, because an earlier release never removes the note. */
+    public static int deniedWillId(String willTopic) {
+        return 1 + Math.floorMod(willTopic.hashCode(), MAX_SUBSCRIPTION_ID);
     }
 
     /** What is subscribed to. */

@@ -42,6 +42,10 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
         return size - notes;
     }
 
+    synchronized boolean hasNotes() {
+        return notes > 0;
+    }
+
     Subscription get(String text) {
         int place = find(text);
         return place < 0 ? null : slots[place];

@@ -17,14 +17,19 @@ import org.rmqtt.itest.fixture.Peer;
 /** A client that uses the client id of another user. */
 @Tag("long")
 class SessionOwnerIT {
-    private static final String RULES =
-            "rules = [['deny', {user = 'bob'}, 'subscribe', ['private/#']], ['allow', 'all']]";
+    private static final String RULES = """
+            rules = [
+                ['allow', {user = 'alice', password = 'pw'}, 'connect'],
+                ['allow', {user = 'bob', password = 'pw'}, 'connect'],
+                ['deny', {user = 'bob'}, 'subscribe', ['private/#']],
+                ['allow', 'all'],
+            ]""";
 
     @TempDir
     Path directory;
 
     private BrokerProcess.Builder setup() {
-        return BrokerProcess.in(directory).plugin("rmqtt-p2p-messaging", "").plugin("rmqtt-acl", RULES);
+        return BrokerProcess.in(directory).plugin("rmqtt-acl", RULES);
     }
 
     private static Peer resume(BrokerProcess broker, String user) throws IOException {
@@ -42,28 +47,22 @@ class SessionOwnerIT {
     }
 
     @Test
-    void whoMayNotHaveTheSubscriptionsGetsANewSessionAndSoDoesTheOwner() throws Exception {
-        try (BrokerProcess broker = BrokerPool.broker()
-                .plugin("rmqtt-p2p-messaging", "")
-                .plugin("rmqtt-acl", RULES)
-                .borrow()) {
+    void whoMayNotHaveTheSubscriptionsIsRefused() throws Exception {
+        try (BrokerProcess broker =
+                BrokerPool.broker().plugin("rmqtt-acl", RULES).borrow()) {
             leaveMessagesForAlice(broker, "private/a");
-            try (Peer bob = resume(broker, "bob")) {
-                assertThat(bob.sessionPresent()).isFalse();
-                bob.expectNothing();
-            }
+            assertThat(code(broker.port(), Peer.of(5, "device").credentials("bob", "pw")))
+                    .isEqualTo(NOT_AUTHORIZED);
             try (Peer alice = resume(broker, "alice")) {
-                assertThat(alice.sessionPresent()).isFalse();
+                assertThat(alice.take().text()).isEqualTo("subscribed");
             }
         }
     }
 
     @Test
-    void aRotatedUserNameResumesTheSessionWithoutItsDirectMessages() throws Exception {
+    void aRotatedUserNameResumesTheSession() throws Exception {
         try (BrokerProcess broker = setup().start()) {
             leaveMessagesForAlice(broker, "public/a");
-        }
-        try (BrokerProcess broker = setup().start()) {
             try (Peer bob = resume(broker, "bob")) {
                 assertThat(bob.sessionPresent()).isTrue();
                 assertThat(bob.take().text()).isEqualTo("subscribed");
@@ -79,7 +78,8 @@ class SessionOwnerIT {
 
     @Test
     void aListenerCanRefuseTheTakeover() throws Exception {
-        BrokerProcess.Builder refusing = setup().key("listener.tcp.external.session_takeover", "'refuse'");
+        BrokerProcess.Builder refusing =
+                setup().plugin("rmqtt-p2p-messaging", "").key("listener.tcp.external.session_takeover", "'refuse'");
         try (BrokerProcess broker = refusing.start()) {
             leaveMessagesForAlice(broker, "public/a");
         }
