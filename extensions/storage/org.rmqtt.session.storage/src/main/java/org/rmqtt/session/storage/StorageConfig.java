@@ -12,10 +12,14 @@ import org.rmqtt.api.config.Takes;
         description = "Persists sessions, retained messages and delayed messages across restarts.")
 @MoreKeys(
         checks = RedisCheck.class,
-        withoutEffect =
-                @MoreKeys.NoEffect(
-                        names = "storage.sled.cache_capacity",
-                        why = "the operating system's page cache is used instead"))
+        withoutEffect = {
+            @MoreKeys.NoEffect(
+                    families = "reauthorize_.+",
+                    why = "the subscriptions of a session are always authorized again before a client resumes it"),
+            @MoreKeys.NoEffect(
+                    names = "storage.sled.cache_capacity",
+                    why = "the operating system's page cache is used instead")
+        })
 public @interface StorageConfig {
     /** Where. */
     @AttributeDefinition(
