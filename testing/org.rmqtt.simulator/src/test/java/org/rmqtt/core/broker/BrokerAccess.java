@@ -10,6 +10,11 @@ import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
+import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.plugin.HooksAccess;
+import org.rmqtt.state.Claimant;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
 
 /** Does for scenarios what the components of this package do in a framework. */
 public final class BrokerAccess {
@@ -84,6 +89,41 @@ public final class BrokerAccess {
     /** Sets {@code mqtt.store_full.session_expiry_interval}. */
     public static void setEvictionAge(Broker broker, Duration age) {
         broker.eviction().setMinOffline(age);
+    }
+
+    /** Tells a broker that its authorizers have new rules. */
+    public static void rulesChanged(Broker broker) {
+        HooksAccess.rulesChanged(broker.hooks());
+    }
+
+    /** The identity that owns a session. */
+    public static long owner(Broker broker, String clientId) {
+        return broker.routing().client(clientId).ownership().holder();
+    }
+
+    /** Gives an offline session an owner that is not marked as verified, as the previous release did. */
+    public static void setOwner(Broker broker, String clientId, long identity) {
+        ClientRecord client = broker.routing().client(clientId);
+        Command claim = new Command.Claim(
+                client.owner(),
+                clientId,
+                client.connectionId() + 1,
+                false,
+                client.expirySeconds(),
+                null,
+                client.maxQueue(),
+                client.timeMillis(),
+                List.of(),
+                new Claimant(identity, Claimant.Takeover.INHERIT),
+                0,
+                client.lastConnect(),
+                0);
+        broker.services().log().submit(claim, ReplyHandler.NONE);
+    }
+
+    /** Whether a session has a subscription that only notes something. */
+    public static boolean hasNotes(Broker broker, String clientId) {
+        return broker.routing().client(clientId).hasNotes();
     }
 
     /** Adds a plug-in's hooks. */
