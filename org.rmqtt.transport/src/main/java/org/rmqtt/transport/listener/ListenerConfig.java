@@ -506,7 +506,7 @@ import org.rmqtt.api.config.Takes;
             name = "session_takeover",
             description = "What happens when a client connects with the client id of a session that belongs to "
                     + "another identity. With `authorized`, the client takes over the session if it is authorized"
-                    + " for all its subscriptions, and otherwise gets a new session. With `refuse`, it is "
+                    + " for all its subscriptions, and is otherwise rejected. With `refuse`, it is always "
                     + "rejected. With `any`, it always takes over the session.")
     @Takes(
             words = {"authorized", "refuse", "any"},
