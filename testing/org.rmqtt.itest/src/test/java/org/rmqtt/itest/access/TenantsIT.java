@@ -107,6 +107,7 @@ class TenantsIT {
                 .key("listener.tcp.external.delayed_publish", "true")
                 .key("listener.tcp.external.limit_subscription", "true")
                 .key("listener.tcp.external.max_topic_levels", "8")
+                .key("listener.tcp.external.session_takeover", "'any'")
                 .key("listener.tcp.plant.addr", "'127.0.0.1:" + listenerPort + "'")
                 .key("listener.tcp.plant.allow_anonymous", "true")
                 .plugin(PLUGIN, """
