@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
@@ -20,6 +21,7 @@ import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.budget.WorkAccount;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 
@@ -62,6 +64,9 @@ public final class Outbound {
 
     /** Whether the last message that is kept was left for the client to be quicker than the journal. */
     private boolean isDeferring;
+
+    /** Whether a timer will check for a missing delivery interceptor. */
+    private boolean isPolling;
 
     // lives as long as the connection
     private Connection connection;
@@ -312,7 +317,26 @@ public final class Outbound {
     }
 
     boolean mayWrite(QoS qos) {
-        return connection.isWritable() && (qos == QoS.AT_MOST_ONCE || inflight.hasRoom());
+        return connection.isWritable() && (qos == QoS.AT_MOST_ONCE || inflight.hasRoom()) && !awaitsInterceptor();
+    }
+
+    /** Messages stay queued while a delivery interceptor is missing. It polls, so that a long outage holds no ended session. */
+    private boolean awaitsInterceptor() {
+        Ranked<?> interceptors = session.context().services().hooks().deliveryInterceptors();
+        if (!interceptors.hasMissing() || connection.info().isInner()) {
+            return false;
+        }
+        if (!isPolling) {
+            isPolling = true;
+            Runnable retry = () -> {
+                isPolling = false;
+                if (connection != null) {
+                    drain();
+                }
+            };
+            session.loop().schedule(retry, interceptors.waiting() == null ? 1000 : 100, TimeUnit.MILLISECONDS);
+        }
+        return true;
     }
 
     boolean takeToken() {
