@@ -296,6 +296,10 @@ final class ConnectFlow {
 
     private void authorize(AuthenticationChain.Outcome login, int tenantsVersion) {
         Authorization.Request request = connect.will() == null ? null : prepareWill(connect.will());
+        if (request == null && connect.will() != null) {
+            awaitInterceptor(() -> authorize(login, tenantsVersion));
+            return;
+        }
         if (request != null && will == null) {
             refuse(new Refusal(ReasonCode.TOPIC_NAME_INVALID, TenantBoundary.TOO_LONG));
             return;
@@ -352,11 +356,31 @@ final class ConnectFlow {
 
     // ---- authorization of the will and of existing subscriptions
 
-    /** Sets the will as it is stored, unless it cannot be mounted, and returns the request for the topic that it will be published to. */
+    /** An interceptor could not decide the will's topic. Retries if it is being replaced, and refuses the client otherwise. */
+    private void awaitInterceptor(Runnable retry) {
+        var waiting = services().hooks().publishInterceptors().waiting();
+        if (waiting == null) {
+            refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "a plug-in failed to check the will's topic"));
+            return;
+        }
+        waiting.thenRun(() -> connection.loop().execute(() -> {
+            if (!closed) {
+                retry.run();
+            }
+        }));
+    }
+
+    /**
+     * Sets the will as it is stored, unless it cannot be mounted, and returns the request for the topic that it will be published to.
+     * Returns null if an interceptor fails or is missing.
+     */
     private Authorization.Request prepareWill(Will asked) {
         DelayedTopic delayed = check.hasDelayedWill() ? DelayedTopic.parse(asked.topic()) : null;
         String topic =
                 services().hooks().topicOf(Tenant.localView(info), delayed == null ? asked.topic() : delayed.topic());
+        if (topic == null) {
+            return null;
+        }
         will = DelayedTopic.withTopic(asked, topic);
         if (client.membership() != null) {
             will = TenantBoundary.mount(client.membership().tenant(), will);
