@@ -189,7 +189,8 @@ final class Installation {
         }
         if (isOneOf(AFTERWARDS, bundle)) {
             bundle.adapt(BundleStartLevel.class).setStartLevel(PARKED_LEVEL);
-            parked.add(bundle);
+            // the console guards the servlets of plug-ins, so it starts before the HTTP server
+            parked.add("org.rmqtt.console".equals(bundle.getSymbolicName()) ? 0 : parked.size(), bundle);
         } else if (isOneOf(OURS, bundle) && !isOneOf(FOR_PLUGINS, bundle) && begins(headers)) {
             begun.add(bundle);
         }

@@ -31,6 +31,7 @@ import org.rmqtt.http.api.endpoints.Endpoints;
 import org.rmqtt.http.api.http.ApiServlet;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.OpenApiServlet;
+import org.rmqtt.http.api.http.PluginServletGate;
 import org.rmqtt.http.api.login.LoginServlet;
 import org.rmqtt.http.api.watch.FelixHealth;
 import org.rmqtt.http.api.watch.HealthChecks;
@@ -214,6 +215,7 @@ public final class HttpApi implements ConfigurationListener {
                 LoginServlet.PATH,
                 LoginServlet.PATH + "/*");
         serve(new OpenApiServlet(endpoints), OpenApiServlet.PATH);
+        servlets.add(PluginServletGate.register(api.bundle, login.gate));
         // activates the dashboard
         servlets.add(api.bundle.registerService(
                 Condition.class,
