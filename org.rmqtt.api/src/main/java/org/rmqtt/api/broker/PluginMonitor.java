@@ -40,6 +40,9 @@ public interface PluginMonitor {
         return Optional.empty();
     }
 
+    /** The hooks that traffic waits for. */
+    MissingHooks missingHooks();
+
     /** The loops that are stuck now. */
     List<StuckLoop> stuckLoops();
 

@@ -11,7 +11,7 @@ import org.rmqtt.api.security.ClientInfo;
  * called for feeds, such as those of bridges.
  *
  * <p>Called on the receiver's loop: it must be quick and must not block. If it throws, the message is withheld, and the failure
- * is counted and logged. With the service property {@code rmqtt.guards}, it is still called while its bundle is updated.
+ * is counted and logged. While its plug-in is updated, messages stay queued until its successor is registered.
  */
 @ConsumerType
 public interface DeliveryInterceptor {

@@ -5,7 +5,7 @@ import org.rmqtt.api.security.ClientInfo;
 
 /**
  * May rewrite the topic filters of a client's SUBSCRIBE and UNSUBSCRIBE. Called on the client's loop: it must be quick and
- * must not block. If it throws, the filter stays as it is, and the failure is counted and logged.
+ * must not block. If it throws, the filter is refused, and the failure is counted and logged.
  */
 @ConsumerType
 public interface FilterInterceptor {

@@ -19,7 +19,7 @@ public sealed interface Interception {
         return new Refuse(reason, reasonString, false);
     }
 
-    /** The answer comes later; a stage that fails means {@link #PROCEED}. */
+    /** The answer comes later; the message is refused if the stage fails or times out. */
     static Interception later(CompletionStage<Interception> stage) {
         return new Later(stage);
     }

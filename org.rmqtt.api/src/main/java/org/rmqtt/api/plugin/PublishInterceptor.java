@@ -9,7 +9,7 @@ import org.rmqtt.api.security.ClientInfo;
  * and {@code $SYS}. The topic of a will, of an operator's message and of {@code $SYS} can be changed only by {@link #topicOf}.
  * Called on the client's loop: it must be quick and
  * must not block; {@link Interception#later} is for what takes time, and the client is not read meanwhile. If it throws,
- * the message goes on as if it were not there, and the failure is counted and logged.
+ * the message is refused, and the failure is counted and logged. While its plug-in is updated, messages wait for its successor.
  */
 @ConsumerType
 public interface PublishInterceptor {

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.rmqtt.api.backlog.MessageStore;
+import org.rmqtt.core.plugin.Guarded;
 
 /** Tells the best store of messages that is there what is routed, and who subscribes. */
 @Component(
@@ -16,6 +17,7 @@ import org.rmqtt.api.backlog.MessageStore;
 public final class MessageStoreComponent {
     private final Broker broker;
     private MessageStore current;
+    private Runnable retire = () -> {};
 
     /** Works for the running broker. */
     @Activate
@@ -30,12 +32,15 @@ public final class MessageStoreComponent {
     synchronized void setStore(MessageStore store, ServiceReference<MessageStore> reference) {
         current = store;
         String name = reference.getBundle().getSymbolicName();
-        broker.backlog().use(broker.hooks().monitor().guard(name, MessageStore.class, store));
+        Guarded<MessageStore> guarded = broker.hooks().monitor().guard(name, MessageStore.class, store);
+        retire = guarded::retire;
+        broker.backlog().use(guarded);
     }
 
     synchronized void unsetStore(MessageStore store) {
         if (current == store) {
             current = null;
+            retire.run();
             broker.backlog().use(null);
         }
     }

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,6 +64,7 @@ import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.feed.GuardedReader;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.Rejection;
+import org.rmqtt.core.plugin.PublishInterception;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.retain.RetainedScan;
 import org.rmqtt.core.retain.RetainedSlot;
@@ -112,13 +114,23 @@ final class NodeRuntime implements BrokerRuntime {
             done.completeExceptionally(new IllegalArgumentException(DelayedTopic.FORM));
             return;
         }
-        BrokerMessages.intercept(
-                broker.systemContext(),
-                BrokerMessages.unconnected(message.origin().clientId(), true),
-                message.withTopic(broker.hooks().topicOf(null, isDelayed ? delayed.topic() : message.topic())),
-                accepted -> route(accepted, delayed, done),
-                reason -> done.completeExceptionally(
-                        new IllegalStateException("a plug-in rejected the message: " + reason)));
+        Consumer<String> rejected = reason ->
+                done.completeExceptionally(new IllegalStateException("a plug-in rejected the message: " + reason));
+        String topic = broker.hooks().topicOf(null, isDelayed ? delayed.topic() : message.topic());
+        CompletionStage<?> waiting =
+                topic == null ? broker.hooks().publishInterceptors().waiting() : null;
+        if (waiting != null) {
+            waiting.thenRun(() -> broker.systemLoop().execute(() -> intercept(message, done)));
+        } else if (topic == null) {
+            rejected.accept(PublishInterception.FAILED.reasonString());
+        } else {
+            BrokerMessages.intercept(
+                    broker.systemContext(),
+                    BrokerMessages.unconnected(message.origin().clientId(), true),
+                    message.withTopic(topic),
+                    accepted -> route(accepted, delayed, done),
+                    rejected);
+        }
     }
 
     private void route(Message accepted, DelayedTopic delayed, CompletableFuture<Boolean> done) {
@@ -468,7 +480,8 @@ final class NodeRuntime implements BrokerRuntime {
         return CompletableFuture.supplyAsync(
                 () -> {
                     TopicPreview preview = client == null
-                            ? new TopicPreview(broker.hooks().topicOf(null, topic), null)
+                            ? new TopicPreview(
+                                    Objects.requireNonNullElse(broker.hooks().topicOf(null, topic), topic), null)
                             : TopicPreview.ofPublish(broker.hooks(), client, topic);
                     Tenant tenant = client == null || preview.refusal() != null ? null : Tenant.of(client.clientId());
                     String rewritten = tenant == null ? preview.topic() : tenant.mount(preview.topic());

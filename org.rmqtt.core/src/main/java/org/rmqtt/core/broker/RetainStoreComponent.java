@@ -9,6 +9,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.rmqtt.api.store.RetainStore;
+import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.plugin.GuardedRetainStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ public final class RetainStoreComponent {
 
     private final Broker broker;
     private RetainStore current;
+    private Runnable retire = () -> {};
 
     /** Works for the running broker. */
     @Activate
@@ -36,22 +38,25 @@ public final class RetainStoreComponent {
     synchronized void setStore(RetainStore store, ServiceReference<RetainStore> reference) {
         current = store;
         String name = reference.getBundle().getSymbolicName();
+        Guarded<RetainStore> guarded = broker.hooks().monitor().guard(name, RetainStore.class, store);
+        retire = guarded::retire;
         ExecutorService loader = broker.env().newExecutor("rmqtt-retain-load", 1);
         loader.execute(() -> {
             try {
-                load(store, name);
+                load(store, guarded);
             } finally {
                 loader.shutdown();
             }
         });
     }
 
-    private void load(RetainStore store, String name) {
+    private void load(RetainStore store, Guarded<RetainStore> guarded) {
         broker.retained()
                 .mirror()
                 .use(
-                        new GuardedRetainStore(broker.hooks().monitor().guard(name, RetainStore.class, store)),
-                        failure -> LOG.error("Failed to copy the retained messages to the store of {}", name, failure));
+                        new GuardedRetainStore(guarded),
+                        failure -> LOG.error(
+                                "Failed to copy the retained messages to the store of {}", guarded.name(), failure));
         synchronized (this) {
             if (current == store) {
                 broker.keptRetained().setReplaced(true);
@@ -62,6 +67,7 @@ public final class RetainStoreComponent {
     synchronized void unsetStore(RetainStore store) {
         if (current == store) {
             current = null;
+            retire.run();
             broker.retained().mirror().use(null, failure -> {});
             broker.keptRetained().setReplaced(false);
         }

@@ -66,10 +66,11 @@ public final class OperatorSubscriptions {
                         .map(tenant::local)
                         .map(TopicFilter::text)
                         .orElse(asked);
-        return TopicFilter.parse(session.context()
+        return Optional.ofNullable(session.context()
                         .services()
                         .hooks()
                         .rewriteFilter(Tenant.localView(session.knownClient()), local))
+                .flatMap(TopicFilter::parse)
                 .map(filter -> TenantBoundary.mount(tenant, filter));
     }
 

@@ -24,6 +24,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.PublishInterception;
 import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.DrainReserves;
@@ -256,7 +257,11 @@ final class PublishFlow {
     private void intercept(Incoming incoming, Guarded<PublishInterceptor>[] interceptors, int from) {
         Incoming current = incoming;
         for (int i = from; i < interceptors.length; i++) {
-            Interception answer = checked(current.message(), ask(interceptors[i], current.message()));
+            Guarded<PublishInterceptor> interceptor = interceptors[i].current();
+            if (interceptor == null) {
+                continue;
+            }
+            Interception answer = checked(current.message(), ask(interceptor, current.message()));
             switch (answer) {
                 case Interception.Proceed _ -> {}
                 case Interception.Replace replacement -> current = current.with(replacement.message());
@@ -265,7 +270,7 @@ final class PublishFlow {
                     return;
                 }
                 case Interception.Later later -> {
-                    waitFor(later, current, interceptors, i, interceptors[i].deadline());
+                    waitFor(later, current, new Call(interceptors, i, interceptor, interceptor.deadline()));
                     return;
                 }
             }
@@ -274,9 +279,10 @@ final class PublishFlow {
     }
 
     private Interception ask(Guarded<PublishInterceptor> interceptor, Message message) {
-        return interceptor.call(
-                plugin -> HookResults.interception(plugin.onPublish(authorization.client(), message)),
-                Interception.PROCEED);
+        return PublishInterception.ask(
+                interceptor,
+                message.topic(),
+                plugin -> HookResults.interception(plugin.onPublish(authorization.client(), message)));
     }
 
     /** Rules do not apply to the messages of plug-ins, so a rewritten topic must not take one of them into another tenant. */
@@ -295,33 +301,31 @@ final class PublishFlow {
                 : answer;
     }
 
-    private void waitFor(
-            Interception.Later later,
-            Incoming incoming,
-            Guarded<PublishInterceptor>[] interceptors,
-            int asked,
-            long deadline) {
+    /** An asynchronous call of {@code asked}, which is the interceptor at {@code index} of the chain or its successor. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Call(
+            Guarded<PublishInterceptor>[] chain, int index, Guarded<PublishInterceptor> asked, long deadline) {}
+
+    private void waitFor(Interception.Later later, Incoming incoming, Call call) {
         client.hold(Hold.ANSWER);
         PluginAnswers.on(
                 context.loop(),
-                interceptors[asked].await(later.stage(), deadline, HookResults::interception, Interception.PROCEED),
-                answer -> settle(answer, incoming, interceptors, asked, deadline));
+                PublishInterception.await(call.asked(), later, call.deadline()),
+                answer -> settle(answer, incoming, call));
     }
 
-    private void settle(
-            Interception given,
-            Incoming incoming,
-            Guarded<PublishInterceptor>[] interceptors,
-            int asked,
-            long deadline) {
+    private void settle(Interception given, Incoming incoming, Call call) {
         client.release(Hold.ANSWER);
-        Interception answer = checked(incoming.message(), given);
-        switch (answer) {
+        if (PublishInterception.isToRepeat(call.asked(), given)) {
+            intercept(incoming, call.chain(), call.index());
+            return;
+        }
+        switch (checked(incoming.message(), given)) {
             case Interception.Refuse refusal -> refuse(incoming, refusal);
             case Interception.Replace replacement ->
-                intercept(incoming.with(replacement.message()), interceptors, asked + 1);
-            case Interception.Later again -> waitFor(again, incoming, interceptors, asked, deadline);
-            case Interception.Proceed _ -> intercept(incoming, interceptors, asked + 1);
+                intercept(incoming.with(replacement.message()), call.chain(), call.index() + 1);
+            case Interception.Later again -> waitFor(again, incoming, call);
+            case Interception.Proceed _ -> intercept(incoming, call.chain(), call.index() + 1);
         }
     }
 
@@ -490,7 +494,10 @@ final class PublishFlow {
     // ---- refusal and release
 
     private void refuse(Incoming incoming, Interception.Refuse refusal) {
-        if (refusal.disconnect()) {
+        // MQTT 3 has no negative acknowledgement, and bridges and links retry only after a disconnect
+        boolean wouldLoseIt =
+                PublishInterception.hasFailed(refusal) && incoming.qos() != QoS.AT_MOST_ONCE && (!v5 || inflow != null);
+        if (refusal.disconnect() || wouldLoseIt) {
             context.clientEvents().publishRefused(session, incoming.message(), DropCause.REFUSED, false);
             client.disconnects().disconnect(refusal.reason(), refusal.reasonString());
         } else {

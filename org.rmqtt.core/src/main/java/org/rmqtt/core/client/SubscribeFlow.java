@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.rmqtt.api.connection.Connection;
@@ -47,6 +48,9 @@ final class SubscribeFlow {
 
     /** Replaces a filter that the client may not unsubscribe from. No subscription has it. */
     private static final String DENIED = "";
+
+    /** The same for a filter that an interceptor has failed to rewrite. It is malformed. */
+    private static final String FAILED = "##";
 
     private static final Permission NOT_ACCEPTED =
             Permission.of(false, "an authorizer rejects the filter as it is written", false, true);
@@ -154,6 +158,23 @@ final class SubscribeFlow {
         proceed(pending);
     }
 
+    /** Whether a filter interceptor is being replaced. If so, the client's requests are held, and {@code then} runs afterwards. */
+    private boolean awaitsInterceptor(Runnable then) {
+        CompletionStage<?> waiting =
+                isRewritten() ? context.services().hooks().filterInterceptors().waiting() : null;
+        if (waiting == null) {
+            return false;
+        }
+        client.hold(Hold.ANSWER);
+        waiting.thenRun(() -> context.loop().execute(() -> {
+            if (client.isOpen()) {
+                client.release(Hold.ANSWER);
+                then.run();
+            }
+        }));
+        return true;
+    }
+
     private void proceed(Pending pending) {
         while (pending.next < pending.slices.end()) {
             int place = pending.next++;
@@ -173,6 +194,14 @@ final class SubscribeFlow {
                 continue;
             }
             String text = rewrite(local);
+            if (text == null) {
+                if (awaitsInterceptor(() -> proceed(pending))) {
+                    pending.next = place;
+                    return;
+                }
+                pending.codes[place] = ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+                continue;
+            }
             Optional<TopicFilter> filter =
                     pending.packet.packetId() == AUTOMATIC ? TopicFilter.parse(text) : parse(text);
             ReasonCode refusal = filter.isEmpty()
@@ -188,10 +217,13 @@ final class SubscribeFlow {
     }
 
     /** A link mirrors the other side's filters, which that side has rewritten already. */
+    private boolean isRewritten() {
+        return !connection.info().isInner() && client.link() == null;
+    }
+
+    /** Null if an interceptor fails or is missing. */
     private String rewrite(String filter) {
-        return connection.info().isInner() || client.link() != null
-                ? filter
-                : context.services().hooks().rewriteFilter(authorization.client(), filter);
+        return isRewritten() ? context.services().hooks().rewriteFilter(authorization.client(), filter) : filter;
     }
 
     /** A local filter as the routing table has it; null if it is too long. */
@@ -213,7 +245,7 @@ final class SubscribeFlow {
                 && Arrays.stream(hooks.filterInterceptors().all())
                         .anyMatch(each -> each.call(FilterInterceptor::restoresTopics, false))
                 && (asked.indexOf('+') == asked.lastIndexOf('+')
-                        || rewrite(numbered(asked)).equals(numbered(filter)));
+                        || numbered(filter).equals(rewrite(numbered(asked))));
     }
 
     /** A filter with another number in the place of each {@code +}. */
@@ -410,8 +442,14 @@ final class SubscribeFlow {
     private void unsubscribeSlice(Removal removal) {
         List<String> asked = removal.slices().next();
         context.clientEvents().unsubscribeReceived(client.client(), asked);
+        unsubscribe(removal, asked);
+    }
+
+    private void unsubscribe(Removal removal, List<String> asked) {
         List<String> filters = asked.stream().map(this::subscribedFor).toList();
-        pipeline.submit(new SubscriptionChange.Remove(filters), reply -> onUnsubscribed(removal, filters, reply));
+        if (!filters.contains(FAILED) || !awaitsInterceptor(() -> unsubscribe(removal, asked))) {
+            pipeline.submit(new SubscriptionChange.Remove(filters), reply -> onUnsubscribed(removal, filters, reply));
+        }
     }
 
     private String subscribedFor(String written) {
@@ -420,7 +458,11 @@ final class SubscribeFlow {
             return DENIED;
         }
         String known = session.rewrites() == 0 ? null : session.rewritten().filterOf(mount(asked));
-        String filter = known == null ? mount(rewrite(asked)) : known;
+        String rewritten = known == null ? rewrite(asked) : known;
+        if (rewritten == null) {
+            return FAILED;
+        }
+        String filter = known == null ? mount(rewritten) : known;
         return authorization.acceptsFilter(authorization.local(filter), true) ? filter : DENIED;
     }
 
@@ -435,6 +477,12 @@ final class SubscribeFlow {
         for (int i = 0; i < filters.size(); i++) {
             removal.codes().add(unsubscribed(filters.get(i), i, reply));
         }
+        if (!v5 && filters.contains(FAILED)) {
+            // an UNSUBACK of MQTT 3 has no reason codes
+            client.disconnects()
+                    .disconnect(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "a plug-in failed to rewrite a filter");
+            return;
+        }
         removal.slices().complete(() -> unsubscribeSlice(removal));
         if (removal.slices().isLast()) {
             connection.send(new UnsubAck(removal.packetId(), removal.codes(), PropertySet.NONE));
@@ -442,7 +490,7 @@ final class SubscribeFlow {
     }
 
     private ReasonCode unsubscribed(String filter, int place, CommandReply reply) {
-        if (!(reply instanceof CommandReply.Unsubscribed done)) {
+        if (!(reply instanceof CommandReply.Unsubscribed done) || filter.equals(FAILED)) {
             return ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
         }
         if (filter.equals(DENIED)) {

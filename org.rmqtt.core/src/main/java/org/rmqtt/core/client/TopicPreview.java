@@ -17,6 +17,7 @@ import org.rmqtt.core.topic.DelayedTopic;
  * @param refusal why the request would not reach authorization; null if it would
  */
 public record TopicPreview(String topic, @Nullable String refusal) {
+    private static final String INTERCEPTOR_FAILED = "an interceptor has failed or is being replaced";
     private static final String OTHER_TENANT = "the topic is outside the client's tenant";
 
     /** For a PUBLISH. Call it on a loop, because it runs interceptors. */
@@ -35,6 +36,9 @@ public record TopicPreview(String topic, @Nullable String refusal) {
             return new TopicPreview(given, refusal);
         }
         String rewritten = hooks.topicOf(Tenant.localView(client), topic);
+        if (rewritten == null) {
+            return new TopicPreview(given, INTERCEPTOR_FAILED);
+        }
         return tenant != null && tenant.mount(rewritten) == null
                 ? new TopicPreview(given, TenantBoundary.TOO_LONG)
                 : new TopicPreview(rewritten, null);
@@ -52,6 +56,9 @@ public record TopicPreview(String topic, @Nullable String refusal) {
             }
         }
         String rewritten = asked == null ? given : hooks.rewriteFilter(Tenant.localView(client), asked.text());
+        if (rewritten == null) {
+            return new TopicPreview(given, INTERCEPTOR_FAILED);
+        }
         return TopicCheck.parseFilter(policy, rewritten)
                 .filter(filter -> TenantBoundary.mount(tenant, filter) != null)
                 .map(filter -> new TopicPreview(filter.filter(), TopicCheck.refusal(policy, filter)))

@@ -30,6 +30,8 @@ final class BundleFaults {
     private long loggedNanos;
     private Optional<String> linkageError = Optional.empty();
     private long linkageErrorMillis;
+    private boolean hasLoggedLateError;
+    private long lateErrorNanos;
 
     BundleFaults(Environment env, Counters counters, String bundle, int id) {
         this.env = env;
@@ -87,6 +89,16 @@ final class BundleFaults {
     void onTimeout(String hook) {
         if (count(hook + ": timeout")) {
             LOG.warn("Plug-in {} timed out in {}: its asynchronous result did not complete in time", bundle, hook);
+        }
+    }
+
+    /** A service that has been unregistered has failed. That is not counted, because another version may run by now. */
+    synchronized void onLateError(String hook, String error) {
+        long now = env.nanoTime();
+        if (!hasLoggedLateError || now - lateErrorNanos > LOG_INTERVAL_NANOS) {
+            hasLoggedLateError = true;
+            lateErrorNanos = now;
+            LOG.info("A call to the stopped {} of plug-in {} ended with {}; this is not counted", hook, bundle, error);
         }
     }
 

@@ -27,6 +27,12 @@ public final class Guarded<T> {
     /** Counts the first calls of a registered service down, until it is negative; null for another object. */
     private final @Nullable AtomicInteger firstCalls;
 
+    /** Null while the service is registered. */
+    private volatile @Nullable Replacement<T> replacement;
+
+    /** Whether the service belongs to a revision or activation that has ended. */
+    private volatile boolean isRetired;
+
     Guarded(HookMonitor monitor, BundleFaults faults, String hook, T service, @Nullable AtomicInteger firstCalls) {
         this.monitor = monitor;
         this.faults = faults;
@@ -43,6 +49,41 @@ public final class Guarded<T> {
     /** Guards an object that this one has returned. */
     public <U> Guarded<U> with(U other) {
         return new Guarded<>(monitor, faults, hook, other, firstCalls);
+    }
+
+    /** From now on, an error of a call in flight says nothing about the version of the bundle that runs. */
+    public void retire() {
+        isRetired = true;
+        if (firstCalls != null) {
+            firstCalls.set(-1);
+        }
+    }
+
+    /** The service has been unregistered. */
+    void replaceBy(Replacement<T> next) {
+        retire();
+        replacement = next;
+    }
+
+    @Nullable
+    Replacement<T> replacement() {
+        return replacement;
+    }
+
+    /** Whether the service is gone, and a successor is awaited. */
+    boolean isMissing() {
+        Replacement<T> next = replacement;
+        return next != null && !next.isDecided();
+    }
+
+    /** This service, or the one that has replaced it; null if it has been removed for good. */
+    public @Nullable Guarded<T> current() {
+        Replacement<T> next = replacement;
+        if (next == null || !next.isDecided()) {
+            return this;
+        }
+        Guarded<T> successor = next.successor();
+        return successor == null ? null : successor.current();
     }
 
     /** Returns the result, or the fallback if the call throws or returns null. */
@@ -86,7 +127,19 @@ public final class Guarded<T> {
     }
 
     private void onError(Throwable failure) {
-        faults.onError(hook, failure, firstCalls != null && firstCalls.get() >= 0);
+        if (isRetired) {
+            faults.onLateError(hook, failure.getClass().getName());
+        } else {
+            faults.onError(hook, failure, firstCalls != null && firstCalls.get() >= 0);
+        }
+    }
+
+    private void onTimeout() {
+        if (isRetired) {
+            faults.onLateError(hook, "a timeout");
+        } else {
+            faults.onTimeout(hook);
+        }
     }
 
     /** The deadline, on the monotonic clock, of an asynchronous call that starts now. */
@@ -110,7 +163,7 @@ public final class Guarded<T> {
                 TimeUnit.NANOSECONDS.toMillis(deadline - monitor.env().nanoTime());
         if (remainingMillis < 0) {
             // each stage of a chain has completed with another one
-            faults.onTimeout(hook);
+            onTimeout();
             return CompletableFuture.completedFuture(fallback);
         }
         CompletableFuture<R> result = new CompletableFuture<>();
@@ -138,7 +191,7 @@ public final class Guarded<T> {
     private <R> void expire(CompletableFuture<R> result, long millis, R fallback) {
         Runnable onTimeout = () -> {
             if (!result.isDone()) {
-                faults.onTimeout(hook);
+                onTimeout();
                 result.complete(fallback);
             }
         };

@@ -37,6 +37,9 @@ public final class HookMonitor implements PluginMonitor {
     private volatile long timeoutMillis = 30_000;
     private volatile List<StuckLoop> stuckLoops = List.of();
 
+    @SuppressWarnings("NullAway.Init") // set by the constructor of Hooks
+    private volatile HookReplacements missingHooks;
+
     HookMonitor(Environment env, Counters counters) {
         this.env = env;
         this.counters = counters;
@@ -122,6 +125,15 @@ public final class HookMonitor implements PluginMonitor {
     @Override
     public Optional<String> linkageError(String bundle, long sinceMillis) {
         return Optional.ofNullable(byName.get(bundle)).flatMap(faults -> faults.linkageError(sinceMillis));
+    }
+
+    void setMissingHooks(HookReplacements replacements) {
+        missingHooks = replacements;
+    }
+
+    @Override
+    public HookReplacements missingHooks() {
+        return missingHooks;
     }
 
     @Override

@@ -1,12 +1,12 @@
 package org.rmqtt.core.plugin;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -35,8 +35,6 @@ import org.rmqtt.api.tenant.TenantResolver;
         service = {},
         immediate = true)
 public final class HookRegistrar {
-    private static final long STAND_IN_SECONDS = 10;
-
     private final Hooks hooks;
     private final Bundle framework;
 
@@ -102,30 +100,48 @@ public final class HookRegistrar {
         atTimeout(() -> timedOut.complete(true));
     }
 
-    /** Keeps a service in effect while its bundle is updated, if it asks for that. */
-    private <T> void linger(Ranked<T> services, ServiceReference<T> reference, T service) {
-        if (guards(reference)) {
-            services.standIn(reference, dismissed -> service);
-            atTimeout(() -> services.remove(reference));
-        } else {
+    /** Holds the place of a plug-in's hook, unless an operator has stopped the plug-in. The runtime dismisses one that does not return. */
+    private <T> void replace(Ranked<T> services, ServiceReference<T> reference) {
+        Bundle bundle = reference.getBundle();
+        // the services of the embedded broker have no bundle id, and nothing replaces them
+        boolean isInFramework = bundle != null && reference.getProperty(Constants.SERVICE_BUNDLEID) != null;
+        if (!isInFramework || !mayReturn(reference, bundle)) {
             services.remove(reference);
+            return;
         }
+        Replacement<T> replacement = new Replacement<>(isShipped(bundle));
+        String name = bundle.getSymbolicName();
+        services.awaitSuccessor(reference, replacement);
+        atTimeout(() -> HookReplacements.timeOut(name, services.type(), replacement));
+    }
+
+    /** An update or a refresh leaves the bundle's start mark. A stop or an uninstallation clears it before the services go. */
+    private static boolean mayReturn(ServiceReference<?> reference, Bundle bundle) {
+        boolean isComponent = reference.getProperty(Ranked.COMPONENT_NAME) != null && !isShipped(bundle);
+        return (guards(reference) || isPlugin(bundle) || isComponent)
+                && (bundle.getState() != Bundle.STOPPING
+                        || bundle.adapt(BundleStartLevel.class).isPersistentlyStarted());
+    }
+
+    /** The launcher installs the shipped bundles by reference. */
+    private static boolean isShipped(Bundle bundle) {
+        return bundle.getLocation().startsWith("reference:");
     }
 
     private static boolean guards(ServiceReference<?> reference) {
         return Boolean.TRUE.equals(reference.getProperty(AccessControl.GUARDS));
     }
 
-    /** A deployed jar counts without the header too, when it stops. The launcher installs the shipped bundles by reference. */
+    /** A deployed jar counts without the header too, when it stops. */
     private static boolean isPlugin(Bundle bundle) {
         return bundle == null
                 || bundle.getHeaders("").get(PluginRegistry.HEADER) != null
-                || bundle.getState() == Bundle.STOPPING && !bundle.getLocation().startsWith("reference:");
+                || bundle.getState() == Bundle.STOPPING && !isShipped(bundle);
     }
 
     private void atTimeout(Runnable task) {
         if (framework.getState() != Bundle.STOPPING) {
-            hooks.monitor().env().schedule(task, TimeUnit.SECONDS.toMillis(STAND_IN_SECONDS));
+            hooks.monitor().env().schedule(task, HookReplacements.TIMEOUT_MILLIS);
         }
     }
 
@@ -149,7 +165,7 @@ public final class HookRegistrar {
     }
 
     void removePublishInterceptor(ServiceReference<PublishInterceptor> reference) {
-        hooks.publishInterceptors().remove(reference);
+        replace(hooks.publishInterceptors(), reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -162,7 +178,7 @@ public final class HookRegistrar {
     }
 
     void removeFilterInterceptor(ServiceReference<FilterInterceptor> reference) {
-        hooks.filterInterceptors().remove(reference);
+        replace(hooks.filterInterceptors(), reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -190,7 +206,7 @@ public final class HookRegistrar {
     }
 
     void removeAddressing(ServiceReference<Addressing> reference) {
-        hooks.addressings().remove(reference);
+        replace(hooks.addressings(), reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -199,7 +215,7 @@ public final class HookRegistrar {
     }
 
     void removeAutoSubscriber(ServiceReference<AutoSubscriber> reference) {
-        hooks.autoSubscribers().remove(reference);
+        replace(hooks.autoSubscribers(), reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -211,8 +227,8 @@ public final class HookRegistrar {
         hooks.deliveryInterceptors().changed();
     }
 
-    void removeDeliveryInterceptor(ServiceReference<DeliveryInterceptor> reference, DeliveryInterceptor service) {
-        linger(hooks.deliveryInterceptors(), reference, service);
+    void removeDeliveryInterceptor(ServiceReference<DeliveryInterceptor> reference) {
+        replace(hooks.deliveryInterceptors(), reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -224,8 +240,8 @@ public final class HookRegistrar {
         hooks.limiters().changed();
     }
 
-    void removeClientLimiter(ServiceReference<ClientLimiter> reference, ClientLimiter service) {
-        linger(hooks.limiters(), reference, service);
+    void removeClientLimiter(ServiceReference<ClientLimiter> reference) {
+        replace(hooks.limiters(), reference);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.link.LinkGate;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
@@ -77,6 +78,12 @@ public final class Hooks {
         linkGates = new Ranked<>(monitor, LinkGate.class);
         sharedStrategies = new Ranked<>(monitor, SharedSubscriptionStrategy.class);
         tenantResolvers = new Ranked<>(monitor, TenantResolver.class);
+        monitor.setMissingHooks(new HookReplacements(
+                env,
+                publishInterceptors,
+                filterInterceptors,
+                deliveryInterceptors,
+                List.of(addressings, autoSubscribers, limiters)));
     }
 
     /** Guards all calls of plug-ins. */
@@ -113,8 +120,7 @@ public final class Hooks {
         if (gatekeepers.dismiss(bundle) | authenticators.dismiss(bundle) | authorizers.dismiss(bundle)) {
             accessChanged();
         }
-        deliveryInterceptors.dismiss(bundle);
-        limiters.dismiss(bundle);
+        monitor.missingHooks().dismiss(bundle);
     }
 
     /** The bundles whose security services are gone and are stood in for, sorted. */
@@ -187,29 +193,42 @@ public final class Hooks {
     /** Whether any interceptor wants to see the messages of a topic. */
     public boolean intercepts(String topic) {
         for (Guarded<PublishInterceptor> each : publishInterceptors.all()) {
-            if (each.call(interceptor -> interceptor.concerns(topic), true)) {
+            if (PublishInterception.concerns(each, topic)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** See {@link PublishInterceptor#topicOf}. */
-    public String topicOf(ClientInfo client, String topic) {
+    /** See {@link PublishInterceptor#topicOf}; null if an interceptor fails or is missing. */
+    public @Nullable String topicOf(ClientInfo client, String topic) {
         String current = topic;
         for (Guarded<PublishInterceptor> each : publishInterceptors.all()) {
             String before = current;
-            current = each.call(interceptor -> HookResults.topic(before, interceptor.topicOf(client, before)), before);
+            if (each.isMissing()) {
+                current = PublishInterception.concerns(each, before) ? null : before;
+            } else {
+                current =
+                        each.callOrNull(interceptor -> HookResults.topic(before, interceptor.topicOf(client, before)));
+            }
+            if (current == null) {
+                return null;
+            }
         }
         return current;
     }
 
-    /** See {@link FilterInterceptor#rewrite}. */
-    public String rewriteFilter(ClientInfo client, String filter) {
+    /** See {@link FilterInterceptor#rewrite}; null if an interceptor fails or is missing. */
+    public @Nullable String rewriteFilter(ClientInfo client, String filter) {
         String current = filter;
         for (Guarded<FilterInterceptor> each : filterInterceptors.all()) {
             String before = current;
-            current = each.call(interceptor -> HookResults.filter(interceptor.rewrite(client, before)), before);
+            current = each.isMissing()
+                    ? null
+                    : each.callOrNull(interceptor -> HookResults.filter(interceptor.rewrite(client, before)));
+            if (current == null) {
+                return null;
+            }
         }
         return current;
     }
@@ -344,6 +363,9 @@ public final class Hooks {
 
     void removeEnhanced(String method, EnhancedAuthenticator service) {
         methods.computeIfPresent(method, (name, known) -> {
+            known.stream()
+                    .filter(each -> each.service() == service)
+                    .forEach(each -> each.guarded().retire());
             List<Method> left =
                     known.stream().filter(each -> each.service() != service).toList();
             return left.isEmpty() ? null : left;

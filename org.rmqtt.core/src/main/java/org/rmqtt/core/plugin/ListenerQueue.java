@@ -118,6 +118,7 @@ final class ListenerQueue {
     }
 
     void close() {
+        listener.retire();
         synchronized (waiting) {
             closed = true;
             waiting.forEach(event -> weigh(-weight(event)));

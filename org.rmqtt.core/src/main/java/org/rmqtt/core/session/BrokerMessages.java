@@ -14,6 +14,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.plugin.HookResults;
+import org.rmqtt.core.plugin.PublishInterception;
 
 /** The steps that a PUBLISH goes through, for messages that come without one: wills, and those of operators and {@code $SYS}. */
 public final class BrokerMessages {
@@ -60,15 +61,22 @@ public final class BrokerMessages {
                 accepted.accept(message);
                 return;
             }
-            Interception answer = interceptors[index].call(
+            Guarded<PublishInterceptor> asked = interceptors[index].current();
+            if (asked == null) {
+                ask(index + 1, message);
+                return;
+            }
+            Interception answer = PublishInterception.ask(
+                    asked,
+                    message.topic(),
                     each -> each.concerns(message.topic())
                             ? HookResults.interception(each.onPublish(client, message))
-                            : Interception.PROCEED,
-                    Interception.PROCEED);
-            settle(index, message, answer, interceptors[index].deadline());
+                            : Interception.PROCEED);
+            settle(index, asked, message, answer, asked.deadline());
         }
 
-        private void settle(int index, Message message, Interception answer, long deadline) {
+        private void settle(
+                int index, Guarded<PublishInterceptor> asked, Message message, Interception answer, long deadline) {
             switch (answer) {
                 case Interception.Refuse refusal -> {
                     context.counters().add(Counter.DROPPED_REFUSED);
@@ -80,9 +88,14 @@ public final class BrokerMessages {
                             index + 1,
                             replacement.message().withTopic(message.topic()).withNumber(message.number()));
                 case Interception.Later later ->
-                    interceptors[index]
-                            .await(later.stage(), deadline, HookResults::interception, Interception.PROCEED)
-                            .thenAccept(value -> context.loop().execute(() -> settle(index, message, value, deadline)));
+                    PublishInterception.await(asked, later, deadline)
+                            .thenAccept(value -> context.loop().execute(() -> {
+                                if (PublishInterception.isToRepeat(asked, value)) {
+                                    ask(index, message);
+                                } else {
+                                    settle(index, asked, message, value, deadline);
+                                }
+                            }));
                 case Interception.Proceed _ -> ask(index + 1, message);
             }
         }

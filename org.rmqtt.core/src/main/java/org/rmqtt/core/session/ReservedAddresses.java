@@ -12,6 +12,7 @@ import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.PublishInterception;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -47,18 +48,19 @@ public final class ReservedAddresses {
             return RESERVED;
         }
         for (Guarded<PublishInterceptor> each : hooks.publishInterceptors().all()) {
-            Interception answer = each.call(
+            Interception answer = PublishInterception.ask(
+                    each,
+                    seen.topic(),
                     interceptor -> interceptor.concerns(seen.topic())
                             ? HookResults.interception(interceptor.onPublish(publisher, seen))
-                            : Interception.PROCEED,
-                    RESERVED);
+                            : Interception.PROCEED);
             switch (answer) {
                 case Interception.Proceed _, Interception.Replace _ -> {}
                 case Interception.Refuse refusal -> {
                     return refusal;
                 }
                 case Interception.Later _ -> {
-                    return RESERVED;
+                    return hooks.publishInterceptors().hasMissing() ? PublishInterception.FAILED : RESERVED;
                 }
             }
         }

@@ -103,7 +103,7 @@ final class HookMatrix {
                             "FilterInterceptor.rewrite",
                             run -> run.deliver("old/t", "t"),
                             DELIVERED,
-                            "SUCCESS NO_MATCHING_SUBSCRIBERS 0")
+                            "IMPLEMENTATION_SPECIFIC_ERROR NO_MATCHING_SUBSCRIBERS 0")
                     .invalid(null, TOO_LONG),
             harmless("FilterInterceptor.restoresTopics", run -> run.deliver("old/t", "t"), DELIVERED),
             refuses("Gatekeeper.barsAttempt", HookScenarios::connect)
@@ -148,14 +148,18 @@ final class HookMatrix {
                     .async(stage -> stage, values(null, Collections.singletonList(null), List.of(WILDCARD))),
             harmless("MessageStore.unsubscribed", HookScenarios::leave, LEFT),
             harmless("MessageStore.ended", HookScenarios::leave, LEFT),
-            harmless("PublishInterceptor.onPublish CUSTOM", HookScenarios::deliver, DELIVERED)
+            row(
+                            "PublishInterceptor.onPublish CUSTOM",
+                            HookScenarios::deliver,
+                            DELIVERED,
+                            "SUCCESS IMPLEMENTATION_SPECIFIC_ERROR 0")
                     .invalid(INVALID_INTERCEPTIONS.toArray())
                     .async(HookMatrix::laterInterception, INVALID_INTERCEPTIONS),
-            harmless("PublishInterceptor.onPublish ADMIN", HookScenarios::publishAsOperator, "delivered 1")
+            row("PublishInterceptor.onPublish ADMIN", HookScenarios::publishAsOperator, "delivered 1", "delivered 0")
                     .invalid(INVALID_INTERCEPTIONS.toArray())
                     .async(HookMatrix::laterInterception, INVALID_INTERCEPTIONS),
             harmless("PublishInterceptor.concerns", HookScenarios::deliver, DELIVERED),
-            harmless("PublishInterceptor.topicOf", HookScenarios::publishAsOperator, "delivered 1")
+            row("PublishInterceptor.topicOf", HookScenarios::publishAsOperator, "delivered 1", "delivered 0")
                     .invalid(null, "", "#", TOO_LONG),
             row("RetainStore.load", HookScenarios::load, "loaded 1", "loaded 0")
                     .invalid(null, WILDCARD)

@@ -1,14 +1,21 @@
 package org.rmqtt.core.plugin;
 
 import java.lang.reflect.Proxy;
+import java.util.Hashtable;
+import java.util.Map;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.rmqtt.api.link.LinkGate;
+import org.rmqtt.api.plugin.DeliveryInterceptor;
+import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.tenant.TenantResolver;
+import org.rmqtt.test.support.format.Stub;
 
 /** Hangs services into a broker that runs without a framework. */
 public final class TestHooks {
@@ -51,6 +58,55 @@ public final class TestHooks {
         HookRegistrar registrar = new HookRegistrar(() -> hooks, answering(BundleContext.class, bundle));
         registrar.addTenantResolver(reference, resolver);
         registrar.removeTenantResolver(reference, resolver);
+    }
+
+    /**
+     * Registers an interceptor of the deployed plug-in {@code validator}, and returns what unregisters it.
+     *
+     * @param isUpdated whether its bundle is to be started again, and is not stopped by an operator
+     */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"})
+    public static <T> Runnable deploy(Hooks hooks, Class<T> type, T service, boolean isUpdated) {
+        Bundle bundle = Stub.of(
+                Bundle.class,
+                Map.of(
+                        "getSymbolicName",
+                        "validator",
+                        "getLocation",
+                        "file:validator.jar",
+                        "getState",
+                        Bundle.STOPPING,
+                        "getHeaders",
+                        new Hashtable<String, String>(),
+                        "adapt",
+                        Stub.of(BundleStartLevel.class, Map.of("isPersistentlyStarted", isUpdated))));
+        Object[] self = new Object[1];
+        Stub.Answer isSelf = arguments -> arguments[0] == self[0];
+        Stub.Answer property = arguments -> Constants.SERVICE_BUNDLEID.equals(arguments[0]) ? 7L : null;
+        self[0] =
+                Stub.of(ServiceReference.class, Map.of("getBundle", bundle, "getProperty", property, "equals", isSelf));
+        // a framework that is stopping starts no timeout
+        HookRegistrar registrar = new HookRegistrar(() -> hooks, answering(BundleContext.class, bundle));
+        if (type == PublishInterceptor.class) {
+            var reference = (ServiceReference<PublishInterceptor>) self[0];
+            registrar.addPublishInterceptor(reference, (PublishInterceptor) service);
+            return () -> registrar.removePublishInterceptor(reference);
+        } else if (type == FilterInterceptor.class) {
+            var reference = (ServiceReference<FilterInterceptor>) self[0];
+            registrar.addFilterInterceptor(reference, (FilterInterceptor) service);
+            return () -> registrar.removeFilterInterceptor(reference);
+        }
+        var reference = (ServiceReference<DeliveryInterceptor>) self[0];
+        registrar.addDeliveryInterceptor(reference, (DeliveryInterceptor) service);
+        return () -> registrar.removeDeliveryInterceptor(reference);
+    }
+
+    /** Ends the wait for a missing publish interceptor. */
+    public static void timeOut(Hooks hooks) {
+        HookReplacements.timeOut(
+                "validator",
+                PublishInterceptor.class,
+                hooks.publishInterceptors().pending());
     }
 
     /** Registers a link gate, and returns what unregisters it. */

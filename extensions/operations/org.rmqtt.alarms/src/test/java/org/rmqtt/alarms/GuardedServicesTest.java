@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.api.broker.MissingHooks;
 import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.operation.Alarm;
 import org.rmqtt.api.operation.AlarmListener;
@@ -19,6 +20,11 @@ class GuardedServicesTest {
         @Override
         public List<Faults> faults() {
             return List.of();
+        }
+
+        @Override
+        public MissingHooks missingHooks() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -96,7 +96,7 @@ enum PluginKind {
     }
 
     /** Reads the component descriptions, because SCR knows only those of started bundles. */
-    private static List<String> providedServices(Bundle bundle) throws IOException {
+    static List<String> providedServices(Bundle bundle) throws IOException {
         List<String> names = new ArrayList<>();
         for (String clause : header(bundle, "Service-Component").split(",", -1)) {
             for (URL description : entries(bundle, clause.strip())) {

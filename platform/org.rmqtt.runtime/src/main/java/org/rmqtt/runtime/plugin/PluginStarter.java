@@ -1,6 +1,7 @@
 package org.rmqtt.runtime.plugin;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Hashtable;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -120,6 +121,7 @@ public final class PluginStarter {
     private static final long SECURITY_MILLIS = 1000;
 
     private static final long DEPLOYMENTS_MILLIS = 1000;
+    private static final long HOOKS_MILLIS = 250;
 
     private final RequiredPlugins required;
     private final Lifecycle lifecycle;
@@ -127,6 +129,7 @@ public final class PluginStarter {
     private final LatePlugins late;
     private final SecurityWatch security;
     private final DeploymentWatch deployments;
+    private final HookWatch hooks;
     private final ServiceRegistration<AlarmSource> alarms;
     private final ServiceRegistration<AlarmSource> storageAlarm;
     private final ServiceRegistration<PluginRegistry> registration;
@@ -172,6 +175,8 @@ public final class PluginStarter {
         this.config = config;
         registration = context.registerService(PluginRegistry.class, plugins, new Hashtable<>());
         deployments = new DeploymentWatch(plugins);
+        hooks = new HookWatch(context, lifecycle, runtime.pluginMonitor().missingHooks(), System::nanoTime);
+        later.scheduleWithFixedDelay(hooks::check, HOOKS_MILLIS, HOOKS_MILLIS, TimeUnit.MILLISECONDS);
         late = new LatePlugins(plugins);
         security = new SecurityWatch(context, components, access, required, late);
         alarms = context.registerService(AlarmSource.class, security, null);
@@ -182,6 +187,8 @@ public final class PluginStarter {
         List<String> afterRecovery = new ArrayList<>(resumed);
         List<String> first = new ArrayList<>();
         apply(config, name -> (DefaultPlugins.FIRST.contains(name) ? first : afterRecovery).add(name));
+        // a bridge publishes as soon as it has started, and must not bypass the rewrite rules
+        afterRecovery.sort(Comparator.comparing(name -> !name.equals("rmqtt-topic-rewrite")));
         Set<String> awaited = new LinkedHashSet<>(wanted);
         awaited.addAll(resumed);
         BootWait wait = new BootWait(context, plugins, awaited, ConfigValues.parseDuration(config.boot__timeout()));
@@ -195,6 +202,7 @@ public final class PluginStarter {
                     try {
                         first.forEach(this::startAtBoot);
                         wait.startDeployed(disabled);
+                        hooks.expectDeployed(disabled);
                         openGate(wait, afterRecovery, gate, runtime);
                         banner.printWhenListening(this::onListening, settled);
                     } catch (InterruptedException | IllegalStateException | RejectedExecutionException e) {
@@ -241,6 +249,7 @@ public final class PluginStarter {
         if (later.isShutdown()) {
             throw new IllegalStateException("the component was deactivated");
         }
+        hooks.check();
         gate.open(cluster);
         later.scheduleWithFixedDelay(this::checkSecurity, SECURITY_MILLIS, SECURITY_MILLIS, TimeUnit.MILLISECONDS);
         later.scheduleWithFixedDelay(

@@ -110,7 +110,10 @@ class PluginServicesTest {
                         CompletableFuture.supplyAsync(() -> Interception.replace(message.withTopic("third"))))
                 : Interception.PROCEED;
         PublishInterceptor broken = (client, message) -> {
-            throw new IllegalStateException("out of order");
+            if (message.topic().equals("broken")) {
+                throw new IllegalStateException("out of order");
+            }
+            return Interception.PROCEED;
         };
         List<ServiceRegistration<?>> registrations = List.of(
                 Framework.register(PublishInterceptor.class, second),
@@ -123,6 +126,7 @@ class PluginServicesTest {
             Wire publisher = connected("publisher");
             assertEquals(0, publisher.publish("first", "x"));
             assertEquals("third=x", wire.receive());
+            assertEquals(0x83, publisher.publish("broken", "x"));
             publisher.close();
         } finally {
             registrations.forEach(ServiceRegistration::unregister);

@@ -41,7 +41,8 @@ class FaultyPluginIT {
                 client.subscribe(FaultyHooks.THROW, 0);
                 client.publish(FaultyHooks.THROW, 1, "x");
                 broker.awaitLine(line -> line.contains("Plug-in org.faulty failed in DeliveryInterceptor"));
-                client.publish(FaultyHooks.HANG, 1, "x");
+                // with QoS 1, the timeout would disconnect an MQTT 3 client
+                client.publish(FaultyHooks.HANG, 0, "x");
                 block(broker, api, client);
             }
 

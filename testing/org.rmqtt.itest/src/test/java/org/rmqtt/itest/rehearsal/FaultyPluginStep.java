@@ -14,7 +14,6 @@ import org.rmqtt.itest.fixture.Props;
 /** A plug-in that throws, never completes and blocks briefly is hot-deployed on one node. Only the messages that it fails on may suffer. */
 final class FaultyPluginStep {
     private static final int PUBLISH_QOS_1 = 2;
-    private static final int PUBACK = 4;
 
     private final Stage stage;
     private final Node node;
@@ -67,7 +66,8 @@ final class FaultyPluginStep {
                     "the error and the timeout are counted",
                     this::view,
                     view -> view.get("errors").getAsInt() == 2);
-            waiting.awaitAck(PUBACK, 1);
+            // MQTT 3 cannot refuse the message that has timed out
+            waiting.closedWith();
             assertThat(victim.poll())
                     .as("the message that the interceptor failed on")
                     .isNull();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.bridge.BridgeControl;
+import org.rmqtt.api.broker.MissingHooks;
 import org.rmqtt.api.broker.PluginMonitor;
 import org.rmqtt.api.plugin.PluginFigures;
 
@@ -17,6 +18,11 @@ class GuardedServicesTest {
         @Override
         public List<Faults> faults() {
             return List.of();
+        }
+
+        @Override
+        public MissingHooks missingHooks() {
+            throw new UnsupportedOperationException();
         }
 
         @Override
