@@ -32,6 +32,7 @@ import org.rmqtt.http.api.endpoints.Endpoints;
 import org.rmqtt.http.api.http.ApiServlet;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.OpenApiServlet;
+import org.rmqtt.http.api.http.PluginServletGate;
 import org.rmqtt.http.api.login.DashboardCommand;
 import org.rmqtt.http.api.login.LoginServlet;
 import org.rmqtt.http.api.watch.FelixHealth;
@@ -192,6 +193,7 @@ public final class HttpApi implements ConfigurationListener {
                 Supplier.class.getName(),
                 new DashboardCommand(login.links, this::origin),
                 FrameworkUtil.asDictionary(DashboardCommand.PROPERTIES)));
+        servlets.add(PluginServletGate.register(api.bundle, login.gate));
         // activates the dashboard
         servlets.add(api.bundle.registerService(
                 Condition.class,
