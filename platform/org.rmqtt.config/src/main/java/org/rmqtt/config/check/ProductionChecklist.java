@@ -93,17 +93,9 @@ final class ProductionChecklist {
                         listeners(
                                 each -> each.isPlaintextListener() && !each.isLoopbackListener(),
                                 " accepts connections without TLS")),
-                checked("Use HTTPS if the HTTP server listens beyond loopback", httpServer())
-                        .withWarnings(anonymousApi()),
+                checked("Use HTTPS if the HTTP server listens beyond loopback", httpServer()),
                 directories(),
                 securityPlugins());
-    }
-
-    private List<String> weakTokenChecks() {
-        return startedWith("allow_any_audience")
-                .flatMap(plugin -> TokenSettings.risks(Configured.plugin(loaded, plugin)).stream()
-                        .map(risk -> plugin + ": " + risk))
-                .toList();
     }
 
     private ChecklistItem securityPlugins() {
@@ -234,14 +226,6 @@ final class ProductionChecklist {
             findings.addAll(finding(!http.has("cert") || !http.has("key"), "http.cert or http.key is not set"));
         }
         return findings;
-    }
-
-    private List<String> anonymousApi() {
-        return api
-                .filter(plugin -> Configured.plugin(loaded, plugin).isTrue("http_allow_anonymous"))
-                .map(plugin -> plugin + ": http_allow_anonymous is true, so every local user can be an administrator")
-                .stream()
-                .toList();
     }
 
     private ChecklistItem directories() {
