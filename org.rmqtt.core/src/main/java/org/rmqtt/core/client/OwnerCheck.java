@@ -7,7 +7,6 @@ import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.connection.ConnectionPolicy.SessionTakeover;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.ClientInfo;
-import org.rmqtt.core.session.LastConnects;
 import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.state.Claimant;
 import org.rmqtt.state.ClientRecord;
@@ -95,7 +94,7 @@ final class OwnerCheck {
             return false;
         }
         LastConnectProto last = lastConnect.proto();
-        return !LastConnects.isOwnerVerified(last)
+        return !last.getOwnerVerified()
                 && last.getListener().equals(info.connection().listener())
                 && ownership.holder() == SessionIdentity.withUsername(info, connectUsername);
     }

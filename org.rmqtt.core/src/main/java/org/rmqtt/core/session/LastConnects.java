@@ -20,15 +20,7 @@ import org.rmqtt.wire.LastConnectProto;
 public final class LastConnects {
     private static final InetSocketAddress UNKNOWN_ADDRESS = new InetSocketAddress("0.0.0.0", 0);
 
-    /** Marks a verified owner in the field {@code link_site}, which no release reads unless the session is a link's. */
-    private static final String VERIFIED_OWNER = "v";
-
     private LastConnects() {}
-
-    /** Whether the owner of a session is known to be a verified identity. Earlier releases have not recorded that. */
-    public static boolean isOwnerVerified(LastConnectProto last) {
-        return last.getLinkSite().equals(VERIFIED_OWNER);
-    }
 
     /** What is stored of a CONNECT. It has no password, token claims or certificate. */
     public static LastConnect of(
@@ -45,9 +37,7 @@ public final class LastConnects {
         if (client.username() != null) {
             proto.setUsername(client.username());
         }
-        if (isOwnerVerified) {
-            proto.setLinkSite(VERIFIED_OWNER);
-        }
+        proto.setOwnerVerified(isOwnerVerified);
         if (remote.getAddress() != null) {
             proto.setAddress(ByteString.copyFrom(remote.getAddress().getAddress()));
         }
