@@ -168,8 +168,8 @@ class ConfigIT {
         append("listener.tcp.external.max_inflihgt = 7");
         broker.awaitLine(
                 mark,
-                line -> line.contains("change rejected")
-                        && line.contains("did you mean listener.tcp.external.max_inflight?"));
+                line -> line.contains("ERROR") && line.contains("did you mean listener.tcp.external.max_inflight?"));
+        broker.awaitLine(mark, line -> line.contains("Configuration change rejected"));
     }
 
     @Test

@@ -83,7 +83,8 @@ public final class NewKeys {
             List<String> values = isNewKey ? List.of() : newValues(value, rules);
             if (isNewKey || !values.isEmpty()) {
                 Setting source = new Setting(setting.plugin(), key, value, List.of());
-                found.add(new Found(new RollbackStep(source, value.text().startsWith("[") ? values : List.of()), isNewKey));
+                found.add(new Found(
+                        new RollbackStep(source, value.text().startsWith("[") ? values : List.of()), isNewKey));
             }
         }
         return found;

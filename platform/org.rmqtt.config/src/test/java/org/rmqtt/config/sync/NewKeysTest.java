@@ -75,7 +75,8 @@ class NewKeysTest {
     void theAdviceForASingleValueSpeaksOfNoList() {
         String rule = "rmqtt.toml allow_anonymous = local";
 
-        assertThat(find(rule, "listener.defaults.allow_anonymous = true", Map.of())).isEmpty();
+        assertThat(find(rule, "listener.defaults.allow_anonymous = true", Map.of()))
+                .isEmpty();
         assertThat(find(rule, "listener.defaults.allow_anonymous = 'local'", Map.of()))
                 .map(NewKeys.Found::advice)
                 .singleElement()

@@ -245,7 +245,9 @@ class KeysIT {
                     .forEach(method -> expect(pid, method.getName(), "@Takes", "there", "missing"));
             DeclaredKey.of(type).forEach(key -> {
                 boolean isNone = key.absent().equals("");
-                assertThat(isNone ? "" : key.type().convert(key.absent()))
+                Object converted = isNone ? "" : key.type().convert(key.absent());
+                // the words true and false are converted to a Boolean
+                assertThat(key.type() instanceof ValueType.OneOf ? converted.toString() : converted)
                         .as("%s: %s", pid, key.name())
                         .isEqualTo(key.absent());
             });
