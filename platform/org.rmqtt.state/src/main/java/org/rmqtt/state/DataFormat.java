@@ -13,7 +13,7 @@ import java.util.List;
  * replace the fingerprint or the sample. Otherwise add a row with a higher level, and write that form only from that level on.
  */
 public enum DataFormat {
-    COMMANDS(BrokerState.FIRST_LEVEL, "ab1bb196", "command.proto", "message.proto"),
+    COMMANDS(BrokerState.FIRST_LEVEL, "95ef0997", "command.proto", "message.proto"),
     RAFT_LOG(BrokerState.FIRST_LEVEL),
     SNAPSHOTS(BrokerState.FIRST_LEVEL, "e139f0c1", "snapshot.proto"),
     CLUSTER_IDENTITY(BrokerState.FIRST_LEVEL),
