@@ -48,9 +48,7 @@ final class PermissiveSettings {
             OF_PLUGINS.stream()
                     .flatMap(each -> each.findIn(settings, plugin + ": "))
                     .forEach(findings::add);
-            if (plugin.equals("rmqtt-auth-jwt")) {
-                TokenSettings.risks(settings).forEach(risk -> findings.add(plugin + ": " + risk));
-            }
+            TokenSettings.risks(settings).forEach(risk -> findings.add(plugin + ": " + risk));
             if (DefaultPlugins.SECURITY.contains(plugin) && settings.values().get("rules") instanceof String[] rules) {
                 IntStream.range(0, rules.length)
                         .filter(index -> admitsWithoutPassword(rules[index], hasAuthenticator))

@@ -3,7 +3,7 @@ package org.rmqtt.config.check;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the settings of JWT authentication that can admit a stranger. */
+/** Finds the settings for tokens and their expiry that can admit a stranger. */
 final class TokenSettings {
     private static final int MIN_SECRET_CHARS = 32;
 
@@ -18,7 +18,7 @@ final class TokenSettings {
             risks.add("validate_claims.nbf is false: a token is accepted before it is valid");
         }
         if (jwt.text("disconnect_if_expiry").equals("false")) {
-            risks.add("disconnect_if_expiry is false: a client stays connected after its token has expired");
+            risks.add("disconnect_if_expiry is false: a client stays connected after its credentials have expired");
         }
         if (jwt.isTrue("allow_any_audience") && !jwt.has("validate_claims.aud")) {
             risks.add("allow_any_audience is true: tokens for the provider's other services are accepted");

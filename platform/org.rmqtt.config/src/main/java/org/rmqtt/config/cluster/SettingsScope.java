@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** The settings of all plug-ins, as {@code plug-in/key}. Thread-safe. */
 final class SettingsScope implements ConfigScope {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsScope.class);
-    private static final String API_TOKEN = "rmqtt-http-api/http_bearer_token";
+    private static final String API_TOKEN = "/http_bearer_token";
 
     private final NodeProperties node;
     private final KeyCatalog keys;
@@ -85,20 +85,23 @@ final class SettingsScope implements ConfigScope {
     public void apply(Map<String, String> changes) throws IOException {
         Map<String, String> differing = withOrphansRemoved(changes);
         differing.entrySet().removeIf(change -> Objects.equals(change.getValue(), values().get(change.getKey())));
-        skipWeakToken(differing);
+        differing.entrySet().removeIf(this::isWeakToken);
         for (Map.Entry<String, Map<String, Object>> plugin : decode(differing).entrySet()) {
             node.change(KeyCatalog.pid(plugin.getKey()), plugin.getValue());
         }
     }
 
     /** An earlier release may have committed an API token that this one rejects. It must not hold up the other settings. */
-    private void skipWeakToken(Map<String, String> changes) {
-        String token = changes.get(API_TOKEN);
+    private boolean isWeakToken(Map.Entry<String, String> change) {
+        if (!change.getKey().endsWith(API_TOKEN) || change.getValue() == null) {
+            return false;
+        }
         try {
-            decode(token == null ? Map.of() : Map.of(API_TOKEN, token));
+            decode(Map.of(change.getKey(), change.getValue()));
+            return false;
         } catch (IllegalArgumentException e) {
-            changes.remove(API_TOKEN);
             LOG.warn("Ignoring the API token of the cluster configuration; set a new one: {}", e.getMessage());
+            return true;
         }
     }
 

@@ -109,7 +109,13 @@ final class Activations {
                 call("cluster.raft.settings.SettingsReader", "read", config(), 1L, directory);
                 call("cluster.raft.settings.SettingsReader", "terms", config());
             }
-            case "http-api" -> call("http.api.http.ApiSettings", "of", properties);
+            case "http-api" -> {
+                // the API starts with a weak token, but refuses it
+                if (call(call("http.api.http.ApiSettings", "of", properties), "token") instanceof String token
+                        && !token.isEmpty()) {
+                    call(create("http.api.http.MainTokenCheck"), "test", token);
+                }
+            }
             case "message-storage" -> {
                 call("message.storage.MessageStorage", "bounds", properties);
                 redis();
