@@ -113,6 +113,10 @@ public record DeclaredKey(
         if (type instanceof ValueType.Text && !(value instanceof String) && isCredential(value)) {
             throw new IllegalArgumentException("it must be a string; put it in quotes");
         }
+        if (value instanceof String text && text.contains("${ENV:") && admitsItsHolder()) {
+            throw new IllegalArgumentException("${ENV:NAME} is not expanded here, so the secret is guessable;"
+                    + " set the key with an RMQTT_ environment variable");
+        }
         Object converted = type.convert(value);
         for (String text : converted instanceof String[] list ? list : new String[] {converted.toString()}) {
             if (!text.isEmpty() || isList()) {
@@ -120,6 +124,11 @@ public record DeclaredKey(
             }
         }
         return converted;
+    }
+
+    /** Whether others may present this secret to the broker. The keys in the tables of bridges and links are expanded. */
+    private boolean admitsItsHolder() {
+        return name.equals("password") || (!name.contains(".") && (name.endsWith("secret") || name.endsWith("token")));
     }
 
     /**

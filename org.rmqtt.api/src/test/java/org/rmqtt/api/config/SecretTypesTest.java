@@ -30,6 +30,15 @@ class SecretTypesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"password", "secret", "hmac_secret", "http_bearer_token"})
+    void aVariableThatIsNotExpandedAdmitsNobody(String name) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> key(name).convert("${ENV:THE_SECRET}"))
+                .withMessageContaining("is not expanded");
+        assertThat(key("bridges.0." + name).convert("${ENV:THE_SECRET}")).isEqualTo("${ENV:THE_SECRET}");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"bind_password", "tls.key_password", "bridges.0.auth.token", "username"})
     void aNumberMayBeACredentialThatSomebodyElseHasChosen(String name) {
         assertThat(key(name).convert(123456)).isEqualTo("123456");

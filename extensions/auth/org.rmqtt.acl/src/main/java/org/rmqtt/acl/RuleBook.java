@@ -169,7 +169,7 @@ final class RuleBook {
         return isExplicit && client.username() == null ? unverified : new AuthDecision.Unknown(unverified);
     }
 
-    /** Decides about an admitted client. The closing {@code ["deny", "all"]} of a list and a denial of topics refuse nobody. */
+    /** Decides about an admitted client. */
     AuthDecision authorizeConnect(ClientInfo client) {
         boolean isFirstMatch = true;
         for (Entry entry : candidates(client)) {
@@ -180,7 +180,7 @@ final class RuleBook {
             if (rule.allows()) {
                 return isFirstMatch && rule.who().superuser() ? SUPERUSER : AuthDecision.UNKNOWN;
             }
-            if (rule.control() == Rule.Control.CONNECT || rule.who() != Who.ALL && rule.topics() == null) {
+            if (rule.deniesConnect()) {
                 return entry.denial();
             }
             isFirstMatch = false;

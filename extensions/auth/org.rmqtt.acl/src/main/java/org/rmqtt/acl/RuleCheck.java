@@ -1,13 +1,15 @@
 package org.rmqtt.acl;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.rmqtt.acl.rule.Rule;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 
-/** Finds rules that cannot be parsed. */
+/** Finds rules that cannot be parsed, or that the previous release would not enforce. */
 final class RuleCheck implements SettingsCheck {
     @Override
     public List<Finding> check(Table settings) {
@@ -21,5 +23,19 @@ final class RuleCheck implements SettingsCheck {
             }
         }
         return findings;
+    }
+
+    @Override
+    public List<String> checkRollback(Table settings, Path dataDir) {
+        List<String> rules = settings.texts("rules");
+        List<String> numbers = IntStream.range(0, rules.size())
+                .filter(index -> Rule.parse(rules.get(index)).deniesConnect())
+                .mapToObj(index -> Integer.toString(index + 1))
+                .toList();
+        return numbers.isEmpty()
+                ? List.of()
+                : List.of(
+                        "the previous release does not apply deny rules for CONNECT (rule " + String.join(", ", numbers)
+                                + " of rmqtt-acl) to clients that an authenticator admits; ban or remove those clients");
     }
 }

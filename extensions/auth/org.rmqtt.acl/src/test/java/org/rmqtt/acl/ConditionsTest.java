@@ -108,6 +108,8 @@ class ConditionsTest {
             superuser = true                | require user
             ipaddr = 'localhost'            | is not a valid IP address
             ipaddr = [1]                    | ipaddr must be a quoted address
+            clientid = 'p${username}'       | clientid cannot contain a placeholder
+            user = 'a', password = '${ENV:P}' | is not expanded in a rule
             attr = 'admin'                  | attr must name attributes
             user = 'ada', password = 123    | password must be a quoted string
             """)

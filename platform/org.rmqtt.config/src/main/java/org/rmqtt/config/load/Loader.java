@@ -222,8 +222,8 @@ public final class Loader {
     }
 
     private void take(String pid, DeclaredKey key, String path, Object raw, Source source, Where where) {
-        if (source == Source.RUN_TIME && path.equals("http_bearer_token")) {
-            takeStoredToken(pid, key, path, raw, where);
+        if (source == Source.RUN_TIME && key.acts() && KeyCatalog.isSecret(path)) {
+            takeStoredSecret(pid, key, path, raw, where);
         } else if (path.equals("console.password") && raw instanceof Number) {
             // the key's own name does not tell it from the password of another server, which may be a number
             findings.add(Severity.ERROR, where, path + " = ...: it must be a string; put it in quotes");
@@ -234,9 +234,9 @@ public final class Loader {
 
     /**
      * An override was valid when it was stored, but an earlier release may have had weaker rules. An invalid one must neither prevent the
-     * start nor give way to the token that it has replaced, so its component gets it, and refuses it.
+     * start nor give way to the secret that it has replaced, so its component gets it, and refuses it.
      */
-    private void takeStoredToken(String pid, DeclaredKey key, String path, Object raw, Where where) {
+    private void takeStoredSecret(String pid, DeclaredKey key, String path, Object raw, Where where) {
         Object value = raw;
         try {
             value = key.convert(raw);
@@ -252,12 +252,13 @@ public final class Loader {
             findings.add(Severity.WARNING, where, path + " has no effect: " + key.whyIgnored());
             return Optional.empty();
         }
-        if (KeyCatalog.isSecret(path) && raw instanceof String text && text.contains("${ENV:")) {
-            String cause = ": ${ENV:NAME} is not expanded here, so the secret is guessable";
-            findings.add(Severity.FLAW, where, path + cause + "; set the key with an RMQTT_ environment variable");
-        }
         try {
-            return Optional.of(key.convert(raw));
+            Object value = key.convert(raw);
+            if (KeyCatalog.isSecret(path) && raw instanceof String text && text.contains("${ENV:")) {
+                String cause = ": ${ENV:NAME} is not expanded here; set the key with an RMQTT_ environment variable";
+                findings.add(Severity.FLAW, where, path + cause);
+            }
+            return Optional.of(value);
         } catch (IllegalArgumentException e) {
             // a URL may carry credentials
             Object shown =

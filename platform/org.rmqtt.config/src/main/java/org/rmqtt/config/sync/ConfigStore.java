@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.WholeFile;
 import org.rmqtt.config.key.Catalog;
@@ -231,6 +233,23 @@ public final class ConfigStore {
                         + " the environment. Set enable = false to close it");
             }
         });
+    }
+
+    /**
+     * Why edited files must not replace the present ones: a security plug-in that keeps running has lost its file, and with it any
+     * restrictions that the file names. The plug-ins that always run have checks of their own.
+     */
+    Optional<String> lostSecurityFile(Map<Path, FileText> edited, Loaded next) {
+        List<String> names = next.started(catalog).stream()
+                .filter(plugin -> DefaultPlugins.SECURITY.contains(plugin) && !DefaultPlugins.FIRST.contains(plugin))
+                .map(plugin -> plugin + ".toml")
+                .filter(name -> edited.keySet().stream().noneMatch(file -> file.endsWith(name)))
+                .toList();
+        return texts.keySet().stream()
+                .filter(file -> names.stream().anyMatch(file::endsWith))
+                .findFirst()
+                .map(file -> file + " was deleted while its plug-in runs. Restore it, or write a file with only a"
+                        + " comment to use the defaults");
     }
 
     private void requireUsable(String pid, Plan plan) {

@@ -275,7 +275,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         try {
             Loaded fresh = store.resolve(texts);
             report(fresh, store.loaded().problems());
-            Optional<String> refusal = fresh.refusal(store.loaded());
+            Optional<String> refusal = fresh.refusal(store.loaded()).or(() -> store.lostSecurityFile(texts, fresh));
             if (refusal.isEmpty()) {
                 refusal = usability.refusal(store.loaded(), fresh);
                 pollsSinceUnusable = refusal.isPresent() ? 0 : -1;

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.NodeConfig;
@@ -58,7 +60,10 @@ public final class NewKeys {
 
     static List<Found> in(Loaded loaded, PluginCatalog catalog, List<String> lines) {
         List<Found> all = new ArrayList<>();
-        for (Entry entry : SettingsView.entries(loaded, catalog)) {
+        // the loader also validates a listener that it does not start
+        Set<String> pids = new HashSet<>(loaded.values().keySet());
+        pids.addAll(loaded.configured().keySet());
+        for (Entry entry : SettingsView.entries(loaded, catalog, pids)) {
             String key = isInherited(entry, loaded)
                     ? "listener.defaults." + entry.property()
                     : entry.setting().key();

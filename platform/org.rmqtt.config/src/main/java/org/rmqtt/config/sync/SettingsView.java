@@ -30,12 +30,14 @@ final class SettingsView {
     }
 
     static List<NodeConfig.Setting> of(Loaded loaded, PluginCatalog catalog) {
-        return entries(loaded, catalog).stream().map(Entry::setting).toList();
+        return entries(loaded, catalog, loaded.values().keySet()).stream()
+                .map(Entry::setting)
+                .toList();
     }
 
-    /** Sorted by plug-in and key. */
-    static List<Entry> entries(Loaded loaded, PluginCatalog catalog) {
-        Set<String> pids = new TreeSet<>(loaded.values().keySet());
+    /** Those of the main sections and of some further PIDs, sorted by plug-in and key. */
+    static List<Entry> entries(Loaded loaded, PluginCatalog catalog, Set<String> furtherPids) {
+        Set<String> pids = new TreeSet<>(furtherPids);
         catalog.main().values().forEach(section -> pids.add(section.pid()));
         pids.remove("");
         List<Entry> entries = new ArrayList<>();

@@ -85,6 +85,15 @@ class NewKeysTest {
     }
 
     @Test
+    void aListenerThatLacksItsCertificateIsFoundToo() {
+        String toml = "listener.tls.a.addr = '127.0.0.1:1'\nlistener.tls.a.allow_anonymous = 'local'";
+
+        assertThat(find("rmqtt.toml allow_anonymous = local", toml, Map.of()))
+                .map(found -> found.setting().key())
+                .containsExactly("listener.tls.a.allow_anonymous");
+    }
+
+    @Test
     void anOverriddenValueIsFoundInItsSource() {
         assertThat(find("rmqtt.toml node.io = epoll", "node.io = 'epoll'", Map.of("RMQTT_NODE_IO", "auto")))
                 .map(found -> found.setting().value().location())

@@ -111,6 +111,21 @@ class FailClosedIT {
     }
 
     @Test
+    void aLiveEditThatLosesTheFileOfAnotherSecurityPlugInIsRejected() throws Exception {
+        Path acl = Files.writeString(directory.resolve("acl"), "topic readwrite lamp/#\n");
+        try (BrokerProcess broker = BrokerPool.broker()
+                .plugin("rmqtt-auth-file", "acl_file = '" + acl + "'")
+                .borrow()) {
+            assertThat(publish(broker, "valve/1")).isEqualTo(NOT_AUTHORIZED);
+
+            Files.delete(broker.config().resolveSibling("plugins/rmqtt-auth-file.toml"));
+
+            broker.awaitLine(line -> line.contains("rmqtt-auth-file.toml was deleted while its plug-in runs"));
+            assertThat(publish(broker, "valve/1")).isEqualTo(NOT_AUTHORIZED);
+        }
+    }
+
+    @Test
     void aMessageForOneClientIsAuthorisedByTheTopicThatItSees() throws Exception {
         try (BrokerProcess broker = BrokerPool.broker()
                 .plugin(ACL, "disconnect_if_pub_rejected = false\n" + RULES)

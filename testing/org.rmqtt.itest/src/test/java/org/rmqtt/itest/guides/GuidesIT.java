@@ -1,5 +1,6 @@
 package org.rmqtt.itest.guides;
 
+import static java.util.Map.entry;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,28 +78,19 @@ class GuidesIT {
     private Guide guide(String name) throws IOException {
         return Guide.read(
                 name,
-                Map.of(
-                        "/etc/rmqtt",
-                        config().path().toString(),
-                        "/backups",
-                        directory.toString(),
-                        "/var/log",
-                        directory.toString(),
-                        "mqtt.example.com -p 8883",
-                        "localhost -p " + tlsPort,
-                        "\"rmqtt.example.com",
-                        "\"localhost",
-                        "127.0.0.1:6060",
-                        "127.0.0.1:" + httpPort,
-                        "0.0.0.0:9443",
-                        "127.0.0.1:" + quicPort,
+                Map.ofEntries(
+                        entry("/etc/rmqtt", config().path().toString()),
+                        entry("/backups", directory.toString()),
+                        entry("/var/log", directory.toString()),
+                        entry("mqtt.example.com -p 8883", "localhost -p " + tlsPort),
+                        entry("\"rmqtt.example.com", "\"localhost"),
+                        entry("127.0.0.1:6060", "127.0.0.1:" + httpPort),
+                        entry("0.0.0.0:9443", "127.0.0.1:" + quicPort),
                         // both sides of the link end up in one file
-                        "[[links]]\nname = \"plant\"",
-                        "[[links]]\nname = \"other\"",
-                        "${ENV:LINK_PASSWORD}",
-                        "change-me",
-                        "${ENV:DB_PASSWORD}",
-                        "change-me"));
+                        entry("[[links]]\nname = \"plant\"", "[[links]]\nname = \"other\""),
+                        entry("${ENV:LINK_PASSWORD}", "change-me"),
+                        entry("\"PASTE\"", "\"a-secret-of-this-test-only\""),
+                        entry("${ENV:DB_PASSWORD}", "change-me")));
     }
 
     /** Returns the password of the first user. */

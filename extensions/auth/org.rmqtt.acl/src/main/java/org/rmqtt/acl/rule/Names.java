@@ -27,6 +27,10 @@ public record Names(Set<String> exact, List<Predicate<String>> patterns) {
         List<Predicate<String>> patterns = new ArrayList<>();
         for (Object item : items) {
             if (item instanceof String name) {
+                if (name.contains("${") || name.equals("%u") || name.equals("%c")) {
+                    throw new IllegalArgumentException(
+                            key + " cannot contain a placeholder; write { eq = \"...\" } for a literal name");
+                }
                 exact.add(name);
                 continue;
             }

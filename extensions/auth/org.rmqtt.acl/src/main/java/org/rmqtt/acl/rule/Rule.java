@@ -76,6 +76,11 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
         }
     }
 
+    /** Whether it refuses an authenticated client. The closing {@code ["deny", "all"]} of a list and a denial of topics do not. */
+    public boolean deniesConnect() {
+        return !allows && (control == Control.CONNECT || control == Control.ALL && who != Who.ALL && topics == null);
+    }
+
     /** Whether this rule decides every request for a name or filter that no earlier rule has decided. False is always safe. */
     public boolean covers(String topic) {
         return topics == null || allowsHash() && !topic.startsWith("$");
@@ -154,6 +159,9 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
             String filter = entry instanceof String text ? text : only("eq", entry);
             if (filter == null) {
                 throw new IllegalArgumentException("a topic must be a quoted topic filter or { eq = \"<filter>\" }");
+            }
+            if (entry instanceof String && filter.startsWith("eq ")) {
+                throw new IllegalArgumentException("write { eq = \"<filter>\" } instead of the prefix eq");
             }
             if (!Topics.isValidFilter(filter)) {
                 throw new IllegalArgumentException("'" + filter + "' is not a valid topic filter");

@@ -50,6 +50,9 @@ public record Who(
         }
         Names user = names(table, "user");
         String password = text(table, "password");
+        if (password != null && password.contains("${ENV:")) {
+            throw new IllegalArgumentException("${ENV:NAME} is not expanded in a rule, so the password is guessable");
+        }
         Object protocol = table.get("protocol");
         Object superuser = table.get("superuser");
         if (protocol != null && !List.of(3, 4, 5).contains(protocol)) {

@@ -211,9 +211,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             LOG.warn(
                     "Failed to read password file {}; {}",
                     file.describe(e),
-                    users == null
-                            ? "no users are loaded (add one with rmqttd passwd)"
-                            : "the previous users remain in effect");
+                    users == null ? "no users are loaded yet" : "the previous users remain in effect");
             checkFileLoss();
         }
     }

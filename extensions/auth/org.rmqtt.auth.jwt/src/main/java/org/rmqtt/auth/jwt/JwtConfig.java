@@ -9,7 +9,7 @@ import org.rmqtt.api.config.Takes;
 /** The keys of {@code rmqtt-auth-jwt.toml}. */
 @ObjectClassDefinition(name = "RMQTT JWT authentication", description = "All changes take effect immediately.")
 @MoreKeys(
-        checks = {JwtCheck.class, ClaimCheck.class},
+        checks = {JwtCheck.class, ClaimCheck.class, JwtRollbackCheck.class},
         families =
                 @MoreKeys.Key(name = "validate_claims\\..+", type = String[].class, takes = @Takes(Takes.Form.CHOICES)))
 @interface JwtConfig {

@@ -33,6 +33,8 @@ final class KeyFormats {
 
     /** The secrets that RMQTT, EMQX, jwt.io and our configuration files have published as examples. */
     private static final Set<String> EXAMPLE_SECRETS = Set.of(
+            "secret",
+            "change-me",
             "rmqttsecret",
             "cm1xdHRzZWNyZXQ=",
             "emqxsecret",
@@ -48,9 +50,10 @@ final class KeyFormats {
 
     static byte[] usableSecret(String text, boolean isBase64) {
         byte[] secret = secretBytes(text, isBase64);
-        if (EXAMPLE_SECRETS.contains(new String(secret, UTF_8))) {
-            throw new IllegalArgumentException("hmac_secret is a published example, with which anyone can sign a token;"
-                    + " generate a secret with: openssl rand -hex 32");
+        if (EXAMPLE_SECRETS.contains(new String(secret, UTF_8)) || text.matches("\\$\\{\\w+}")) {
+            throw new IllegalArgumentException(
+                    "hmac_secret is a published example or a variable's name, with which anyone can sign a token;"
+                            + " generate a secret with: openssl rand -hex 32");
         }
         return secret;
     }

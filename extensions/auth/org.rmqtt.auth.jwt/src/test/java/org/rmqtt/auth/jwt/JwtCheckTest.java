@@ -1,6 +1,7 @@
 package org.rmqtt.auth.jwt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ class JwtCheckTest {
             hmac_secret | b3RoZXI= |
             jwks | https://idp/keys |
             hmac_secret | cm1xdHRzZWNyZXQ= | a published example
+            hmac_secret | Y2hhbmdlLW1l | a published example
             hmac_secret | hidden! | not valid Base64
             hmac_secret | '' | no verification key
             public_key | key.pem | no verification key
@@ -53,5 +55,32 @@ class JwtCheckTest {
         assertThat(schema.read(Map.of("jwks", "https://idp/keys", "allow_any_audience", "true"))
                         .findings())
                 .isEmpty();
+    }
+
+    @Test
+    void theNameOfAVariableIsNoSecret() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> KeyFormats.usableSecret("${JWT_SECRET}", false))
+                .withMessageContaining("a variable's name");
+    }
+
+    @Test
+    void aRollbackIsARiskUntilTheChecksAreExplicit() {
+        assertThat(rollbackRisks(Map.of("hmac_secret", "k")))
+                .satisfiesExactly(
+                        risk -> assertThat(risk).contains("validate_claims.exp", "nbf", "disconnect_if_expiry"),
+                        risk -> assertThat(risk).contains("validate_claims.sub = \"${username}\""));
+        assertThat(rollbackRisks(Map.of(
+                        "hmac_secret", "k",
+                        "validate_claims.exp", "true",
+                        "validate_claims.nbf", "false",
+                        "disconnect_if_expiry", "true",
+                        "validate_claims.sub", "${username}")))
+                .isEmpty();
+    }
+
+    private static List<String> rollbackRisks(Map<String, Object> settings) {
+        return new JwtRollbackCheck()
+                .checkRollback(KeySchema.of(JwtConfig.class).read(settings).settings(), Path.of("data"));
     }
 }

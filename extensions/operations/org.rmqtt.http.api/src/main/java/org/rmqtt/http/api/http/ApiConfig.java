@@ -12,6 +12,7 @@ import org.rmqtt.api.config.Takes;
         description = "The HTTP API and the dashboard. Changes take effect immediately.")
 // http_laddr is another name of http.laddr, which org.rmqtt.config gives to the HTTP server
 @MoreKeys(
+        checks = ApiRollbackCheck.class,
         keys = @MoreKeys.Key(name = "http_laddr", takes = @Takes(Takes.Form.ADDRESS)),
         withoutEffect = {
             @MoreKeys.NoEffect(names = "workers", why = "Jetty manages its own thread pool"),
