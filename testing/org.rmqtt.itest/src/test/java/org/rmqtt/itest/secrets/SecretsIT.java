@@ -130,7 +130,8 @@ class SecretsIT {
         main.put("listener.tls.safe", catalog.listener());
         main.forEach((prefix, section) -> section.keys().stream()
                 .filter(CredentialPlaces::mayHoldCredential)
-                .map(key -> prefix + "." + key.name())
+                // a listener accepts only one of the two names of this setting
+                .map(key -> prefix + "." + (key.name().equals("crl") ? "client_crl" : key.name()))
                 .filter(path -> !CredentialPlaces.MAIN.containsKey(path))
                 .forEach(unmarked::add));
         assertThat(unmarked)
