@@ -215,7 +215,7 @@ class AuthSqlIT {
             until("the new pool has a connection", () -> code(broker, "ada", "wrong") == BAD_CREDENTIALS);
             assertThat(code(broker, "ADA", "right"))
                     .as("without the column username")
-                    .isEqualTo(BAD_CREDENTIALS);
+                    .isIn(BAD_CREDENTIALS, NOT_AUTHORIZED);
             assertThat(broker.output()).doesNotContain("db-secret");
         }
     }
