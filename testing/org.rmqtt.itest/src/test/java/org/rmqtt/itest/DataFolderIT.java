@@ -71,8 +71,10 @@ class DataFolderIT {
                     .isEqualTo(PosixFilePermissions.fromString("rwx------"));
         }
         assertThat(new Api(broker).get("/cluster").text()).contains(clusterId);
-        assertThat(new Console(broker, password).get("/status-rmqtt-routes.txt").body())
-                .contains("in-snapshot", "in-log");
+        assertThat(Console.of(broker).get("/status-rmqtt-routes.txt").body()).contains("in-snapshot", "in-log");
+        assertThat(new Console(broker, password).get("/status-rmqtt-routes.txt").statusCode())
+                .as("the password that the release has logged")
+                .isEqualTo(401);
         try (Client publisher = Client.clean("publisher", broker.port())) {
             publisher.publish("all/new", "3", 1);
         }
