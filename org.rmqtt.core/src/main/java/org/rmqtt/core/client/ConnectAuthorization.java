@@ -31,7 +31,8 @@ final class ConnectAuthorization {
         if ((isLink && local.username() == null) || client.connection().isInner()) {
             return admission;
         }
-        if (isLink && !local.isUsernameVerified()) {
+        // like any other client, a link on this machine may be anonymous, and the rules then treat its name as a claim
+        if (isLink && !local.isUsernameVerified() && !client.connection().isLocal()) {
             return UNVERIFIED_LINK;
         }
         boolean isSuperuser = admission.superuser();

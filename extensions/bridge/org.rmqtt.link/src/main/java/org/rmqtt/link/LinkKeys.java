@@ -282,7 +282,7 @@ public final class LinkKeys {
                             grant -> new Finding(
                                     grant.path() + "username",
                                     Finding.Kind.WARNING,
-                                    "no rmqtt-auth plug-in is started: unless a client certificate or a rule verifies a grant's user name, its link is refused; use secret_hash instead"))
+                                    "no rmqtt-auth plug-in is started: unless a client certificate or a rule verifies a grant's user name, its link is refused from other machines; use secret_hash instead"))
                     .toList();
         }
 

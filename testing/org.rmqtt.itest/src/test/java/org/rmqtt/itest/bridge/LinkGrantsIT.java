@@ -54,7 +54,6 @@ class LinkGrantsIT {
                 + grant("all", "a", "out = ['#']")
                 + grant("idle", "i", "out = ['idle/#']")
                 + SiteLinks.grant("named", "'named/#'", "")
-                + SiteLinks.grant("claimed", "'claimed/#'", "")
                 + raw;
     }
 
@@ -242,12 +241,6 @@ class LinkGrantsIT {
     void onlyAManualBanOrAStoppedPluginKeepsALinkOut() throws Exception {
         Peer.Setup bySecret = SiteLinks.dialer("$link/idle/1").credentials("", "i");
         Peer.Setup byUser = SiteLinks.dialer("$link/named").credentials("named", "any");
-        assertThat(SiteLinks.dialer("$link/claimed")
-                        .credentials("claimed", "any")
-                        .refused(hub.port())
-                        .at(1))
-                .as("a user name that nothing has verified")
-                .isEqualTo(NOT_AUTHORIZED);
         try (Peer control = bySecret.connect(strictPort)) {
             for (int i = 0; i < 20; i++) {
                 Peer.of(5, "device").refused(strictPort);
