@@ -5,16 +5,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.Constants;
 import org.rmqtt.api.broker.MissingHooks;
-import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.runtime.plugin.PluginStatus.Cause;
 import org.rmqtt.runtime.plugin.PluginStatus.State;
 import org.slf4j.Logger;
@@ -41,9 +38,6 @@ final class HookWatch {
     /** Since when each bundle has been ready without a hook. */
     private final Map<String, Long> readySince = new HashMap<>();
 
-    /** The bundles that are awaited only because they might register an interceptor in code. */
-    private final Set<String> undeclared = new HashSet<>();
-
     HookWatch(BundleContext context, Lifecycle lifecycle, MissingHooks missing, LongSupplier nanoTime) {
         this.context = context;
         this.lifecycle = lifecycle;
@@ -65,27 +59,17 @@ final class HookWatch {
 
     private List<String> services(Bundle bundle) {
         try {
-            if (!PluginKind.declaredBy(bundle).isEmpty() || !importsHooks(bundle)) {
-                return PluginKind.providedServices(bundle);
-            }
+            return PluginKind.providedServices(bundle);
         } catch (IOException | IllegalStateException e) {
             LOG.debug("Failed to read the components of bundle {}", bundle.getSymbolicName(), e);
+            return List.of();
         }
-        undeclared.add(bundle.getSymbolicName());
-        return List.of(PublishInterceptor.class.getName());
-    }
-
-    /** Reads the header, because the bundle may not resolve. */
-    private static boolean importsHooks(Bundle bundle) {
-        return String.valueOf(bundle.getHeaders("").get(Constants.IMPORT_PACKAGE))
-                .contains(PublishInterceptor.class.getPackageName());
     }
 
     /** Call it at an interval. */
     synchronized void check() {
         Set<String> names = missing.bundles();
         readySince.keySet().retainAll(names);
-        undeclared.retainAll(names);
         for (String name : names) {
             try {
                 if (willNotReturn(name)) {
@@ -112,8 +96,7 @@ final class HookWatch {
         if (status.state() == State.READY || status.cause() == Cause.NOT_REQUESTED) {
             long now = nanoTime.getAsLong();
             Duration ready = Duration.ofNanos(now - readySince.computeIfAbsent(name, _ -> now));
-            return undeclared.contains(name)
-                    || ready.compareTo(lifecycle.calls().isCustom(bundle) ? GRACE : SHIPPED_GRACE) >= 0;
+            return ready.compareTo(lifecycle.calls().isCustom(bundle) ? GRACE : SHIPPED_GRACE) >= 0;
         }
         readySince.remove(name);
         return bundle.getState() <= Bundle.RESOLVED

@@ -68,6 +68,13 @@ class GuardingPluginIT {
                         .header("Import-Package", "com.absent")
                         .component(FaultyHooks.class, "", service)
                         .bytes());
+        // its imports do not make it an interceptor
+        Files.write(
+                jars.resolve("export.jar"),
+                TestBundle.plugin("export", "1.0.0")
+                        .header("Import-Package", "com.absent," + PublishInterceptor.class.getPackageName())
+                        .component(Idle.class, "", "")
+                        .bytes());
         Files.write(jars.resolve("working.jar"), FaultyHooks.jar("working"));
         try (http;
                 BrokerProcess broker = BrokerProcess.in(directory)

@@ -67,6 +67,16 @@ class HttpApiAccessIT {
             assertThat(Api.anonymous(broker).get("/clients").status()).isEqualTo(401);
             assertThat(new Api(broker).get("/clients").status()).isEqualTo(200);
 
+            broker.plugin(NAME, "http_allow_anonymous = true\n");
+            Api.anonymous(broker).await("/clients", answer -> answer.status() == 200);
+            new Api(broker).post("/accounts", "{\"name\": \"ada\", \"scope\": \"read\", \"password\": \"a-password\"}");
+            assertThat(new Api(broker)
+                            .call("DELETE", "/accounts?name=ada", null)
+                            .status())
+                    .as("it would open the API")
+                    .isEqualTo(409);
+            assertThat(Api.anonymous(broker).get("/clients").status()).isEqualTo(401);
+
             broker.edit("listener.tcp.external.addr", "plugins.default_startups = []\nlistener.tcp.external.addr");
             witness.publish("x", "y", 1);
             assertThat(witness.stayedConnected()).isTrue();

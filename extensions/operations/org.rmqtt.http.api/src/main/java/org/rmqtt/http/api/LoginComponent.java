@@ -103,7 +103,7 @@ public final class LoginComponent extends Feature {
         RecentRows<JsonObject> changes = Audit.rows(api.data.resolve("http-api-audit"));
         audit = new Audit(api.runtime.nodeId(), changes);
         new TokenEndpoints(api.queries, tokens, changes, tokenChanges).addTo(endpoints);
-        new AccountEndpoints(logins).addTo(endpoints);
+        new AccountEndpoints(logins, () -> api.settings.allowsAnonymous() && tokens.isEmpty()).addTo(endpoints);
         try {
             start(log);
         } catch (RuntimeException e) {

@@ -54,9 +54,7 @@ public final class ApiGate {
 
     /** Whether local requests need no credential. It does not depend on an identity provider, whose plug-in may stop. */
     public boolean admitsAnonymous() {
-        return allowsAnonymous.getAsBoolean()
-                && !tokens.hasMain()
-                && tokens.named().findAny().isEmpty();
+        return allowsAnonymous.getAsBoolean() && tokens.isEmpty();
     }
 
     /** Throws an {@link ApiException} with status 403 for a change that a page of another origin has requested. */

@@ -236,6 +236,11 @@ public final class Tokens {
         return isRevoked || now.replacedEarlier.contains(own) ? LOCKED : own;
     }
 
+    /** Whether there is neither a main token nor a named one. */
+    public boolean isEmpty() {
+        return !hasMain() && named().findAny().isEmpty();
+    }
+
     /** Also true while the main token is refused. */
     public boolean hasMain() {
         return !main().equals(NONE);

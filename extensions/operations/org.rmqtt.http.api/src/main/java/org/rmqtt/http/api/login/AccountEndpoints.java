@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
@@ -15,8 +16,12 @@ import org.rmqtt.http.api.http.Scope;
 import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.NodeAnswers;
 
-/** Lets administrators manage accounts and end logins. */
-public record AccountEndpoints(LoginService service) {
+/**
+ * Lets administrators manage accounts and end logins.
+ *
+ * @param isOpenWithoutAccounts tells whether only the accounts keep anonymous requests out
+ */
+public record AccountEndpoints(LoginService service, BooleanSupplier isOpenWithoutAccounts) {
     private static final List<String> FIELDS = List.of("name", "scope", "password");
 
     public void addTo(List<Endpoint> all) {
@@ -88,7 +93,14 @@ public record AccountEndpoints(LoginService service) {
     }
 
     private CompletionStage<Reply> remove(Request request) {
-        return service.changes().remove(request.caller(), request.asked("name")).thenApply(NodeAnswers::reply);
+        String name = request.asked("name");
+        List<String> names =
+                service.accounts().existing().stream().map(Account::name).toList();
+        if (names.equals(List.of(name)) && isOpenWithoutAccounts.getAsBoolean()) {
+            throw new ApiException(
+                    409, "removing the last account would open the API; first unset http_allow_anonymous");
+        }
+        return service.changes().remove(request.caller(), name).thenApply(NodeAnswers::reply);
     }
 
     private CompletionStage<Reply> signOut(Request request) {
