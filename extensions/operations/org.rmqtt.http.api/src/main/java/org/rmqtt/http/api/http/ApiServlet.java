@@ -7,6 +7,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -143,7 +144,13 @@ public final class ApiServlet extends HttpServlet {
         if (reply.status() == 401) {
             response.setHeader("WWW-Authenticate", "Bearer");
         }
-        response.getOutputStream().write(body);
+        OutputStream out = response.getOutputStream();
+        try {
+            out.write(body);
+        } catch (IOException e) {
+            // the HTTP server would log an error, although the caller has only left, or the node shuts down
+            LOG.debug("The connection closed before the response was sent: {}", e.toString());
+        }
     }
 
     public static Reply error(int status, String message) {
