@@ -58,6 +58,9 @@ public final class Loader {
     /** Where the keys of each plug-in stand. */
     private final Map<String, Map<String, Where>> keys = new LinkedHashMap<>();
 
+    /** The stored secrets that are reported as unusable, as {@code PID/key}. */
+    private final Set<String> unusableSecrets = new HashSet<>();
+
     private Loader(Sources sources, PluginCatalog catalog) {
         this.sources = sources;
         this.catalog = catalog;
@@ -242,6 +245,7 @@ public final class Loader {
             value = key.convert(raw);
         } catch (IllegalArgumentException e) {
             findings.add(Severity.FLAW, where, path + " is unusable: " + e.getMessage());
+            unusableSecrets.add(pid + "/" + path);
         }
         put(pid, key.name(), value, Source.RUN_TIME, where.text());
     }
@@ -373,6 +377,9 @@ public final class Loader {
         }
         boolean isStarted = Loaded.started(values, catalog).contains(plugin);
         for (Finding found : known.schema().read(properties(plugin)).findings()) {
+            if (unusableSecrets.contains(known.pid() + "/" + found.path())) {
+                continue;
+            }
             Where where = where(plugin, found.path());
             switch (found.kind()) {
                 case INVALID -> findings.add(isStarted ? Severity.ERROR : Severity.WARNING, where, found.text());
