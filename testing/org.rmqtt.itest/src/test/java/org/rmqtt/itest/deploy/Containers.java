@@ -45,10 +45,21 @@ public final class Containers implements AutoCloseable {
         this.directory = directory;
     }
 
+    /** Creates the network, and connects the test's own machine to it. */
     public void open() throws Exception {
+        openIsolated();
+        connectOwnMachine();
+    }
+
+    /** This adds a network interface, and so makes the browser of a parallel test abort its requests. */
+    void connectOwnMachine() throws Exception {
+        plug("", hub, 254);
+    }
+
+    /** Creates a network that only its hosts can reach. */
+    void openIsolated() throws Exception {
         namespaces.add(hub);
         ip("netns add " + hub, "-n " + hub + " link add br0 type bridge", "-n " + hub + " link set br0 up");
-        plug("", hub, 254);
         Files.writeString(directory.resolve("resolv.conf"), "nameserver " + address(253) + "\n");
         Path hosts = Files.writeString(directory.resolve("hosts"), "");
         dns = run(

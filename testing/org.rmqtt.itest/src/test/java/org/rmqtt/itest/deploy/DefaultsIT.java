@@ -39,7 +39,7 @@ class DefaultsIT {
     @BeforeEach
     void open() throws Exception {
         containers = new Containers(directory);
-        containers.open();
+        containers.openIsolated();
     }
 
     @AfterEach
@@ -96,6 +96,7 @@ class DefaultsIT {
                         "import json, sys, yaml; print(json.dumps({r['kind']: r for r in yaml.safe_load_all(open(sys.argv[1]))}))",
                         BrokerProcess.root().resolve("run/kubernetes.yaml").toString()))
                 .getAsJsonObject();
+        containers.connectOwnMachine();
         containers.resolve(Map.of("rmqtt-0.rmqtt", 1, "rmqtt-1.rmqtt", 2, "rmqtt-2.rmqtt", 3));
         for (int host = 1; host <= 3; host++) {
             startPod(host, resources);
