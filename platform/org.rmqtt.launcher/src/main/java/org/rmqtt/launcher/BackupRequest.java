@@ -50,9 +50,7 @@ record BackupRequest(CommandLineOptions node, String file, boolean isForced) imp
         if (!isStream) {
             checkTarget(Path.of(file).toAbsolutePath(), dataDir);
         }
-        if (Files.isDirectory(dataDir) && !Files.isExecutable(dataDir)) {
-            throw new IOException("the data directory " + dataDir + " is not readable; run this as the node's user");
-        }
+        NodeDirectories.requireReadable(dataDir);
         if (!Files.exists(dataDir.resolve(DataFiles.NODE_LOCK)) && !Files.exists(dataDir.resolve("sessions"))) {
             throw new IOException("no node has run on the data directory " + dataDir + "; select one with --data-dir");
         }

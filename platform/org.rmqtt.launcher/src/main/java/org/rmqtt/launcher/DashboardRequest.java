@@ -14,9 +14,8 @@ record DashboardRequest() implements ToolRequest {
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
-        if (Files.isDirectory(dataDir) && !Files.isExecutable(dataDir)) {
-            throw new IOException("the data directory " + dataDir + " is not readable; run this as the node's user");
-        } else if (!DataLock.isHeld(dataDir)) {
+        NodeDirectories.requireReadable(dataDir);
+        if (!DataLock.isHeld(dataDir)) {
             throw new IOException(
                     "no node is running on the data directory " + dataDir + "; select one with --data-dir");
         } else if (!Files.isReadable(dataDir.resolve("shell"))) {

@@ -29,9 +29,7 @@ record LinkTarget(CommandLineOptions node, Path dataDir) {
 
     /** Gives the answer that {@link LinkCommand} describes. */
     String execute(LinkCommand command) throws IOException {
-        if (Files.isDirectory(dataDir) && !Files.isExecutable(dataDir)) {
-            throw new IOException("the data directory " + dataDir + " is not readable; run this as the node's user");
-        }
+        NodeDirectories.requireReadable(dataDir);
         ByteArrayOutputStream answer = new ByteArrayOutputStream();
         PrintStream both = new PrintStream(answer, true, UTF_8);
         if (!DataLock.isHeld(dataDir)) {

@@ -179,6 +179,12 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
         requireComplete(dataDir);
     }
 
+    static void requireReadable(Path dataDir) throws IOException {
+        if (Files.isDirectory(dataDir) && !Files.isExecutable(dataDir)) {
+            throw new IOException("the data directory " + dataDir + " is not readable; run this as the node's user");
+        }
+    }
+
     static void requireComplete(Path dataDir) throws IOException {
         if (Files.exists(dataDir.resolve(DataFiles.INCOMPLETE))) {
             throw new IOException("a restore of the data directory " + dataDir
