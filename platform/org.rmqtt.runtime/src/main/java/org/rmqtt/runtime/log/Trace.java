@@ -85,7 +85,6 @@ public final class Trace implements BrokerListener {
             return;
         }
         wanted = now;
-        LOG.info("Tracing clients {} and topics {}", now.clients(), now.filters());
         if (now.isEmpty()) {
             end();
         } else if (registration == null) {
@@ -94,6 +93,8 @@ public final class Trace implements BrokerListener {
             properties.put(BrokerListener.QUEUE_MAX_EVENTS, QUEUE);
             registration = context.registerService(BrokerListener.class, this, properties);
         }
+        // Logged last, so that every event after this line is traced.
+        LOG.info("Tracing clients {} and topics {}", now.clients(), now.filters());
     }
 
     @Deactivate
