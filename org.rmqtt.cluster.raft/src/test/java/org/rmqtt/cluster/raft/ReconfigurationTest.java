@@ -57,8 +57,7 @@ class ReconfigurationTest {
             new Key("raft.pre_vote", false, true),
             new Key("raft.min_election_tick", 12, 11),
             new Key("raft.max_election_tick", 22, 24),
-            new Key("raft.read_only_option", "LeaseBased", "Safe"),
-            new Key("raft.batch_append", true, false));
+            new Key("raft.read_only_option", "LeaseBased", "Safe"));
 
     private record Key(String name, Object first, Object second) {}
 

@@ -103,7 +103,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(CHUNK_BYTES));
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, RETRIES);
-        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, raft.composeAppends());
+        // Ratis would take an append for a duplicate of any pending one with the same first index, even of another term
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(8 * MEGABYTE));
         // the default of six segments would hold 48 MB of heap
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);

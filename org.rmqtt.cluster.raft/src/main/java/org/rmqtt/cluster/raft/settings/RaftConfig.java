@@ -19,6 +19,7 @@ import org.rmqtt.api.config.Takes;
             @MoreKeys.NoEffect(
                     names = {"raft.grpc_reuseaddr", "raft.grpc_reuseport"},
                     why = "Ratis sets the socket options of the Raft port"),
+            @MoreKeys.NoEffect(names = "raft.batch_append", why = "queued log entries are always appended together"),
             @MoreKeys.NoEffect(
                     names = "raft.max_uncommitted_size",
                     why = "raft.grpc_concurrency_limit limits the uncommitted log entries"),
@@ -321,14 +322,6 @@ public @interface RaftConfig {
             description = "Has no effect: Ratis does not broadcast commits. The value true is logged.")
     @Takes(change = "")
     boolean raft_skip__bcast__commit() default false;
-
-    /** Compose. */
-    @AttributeDefinition(
-            name = "Batch appends",
-            description = "Whether queued log entries are appended together. Sets the Ratis property "
-                    + "`raft.server.log.append-entries.compose.enabled`.")
-    @Takes(change = "Raft restarts")
-    boolean raft_batch__append() default false;
 
     /** Priority. */
     @AttributeDefinition(

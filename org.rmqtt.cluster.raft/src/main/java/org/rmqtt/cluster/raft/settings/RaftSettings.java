@@ -96,7 +96,6 @@ public record RaftSettings(
      * @param messageBytes the largest message
      * @param appendBytes the most bytes of one append, or 0 for Ratis' own limit
      * @param inflightAppends appends under way to a follower
-     * @param composeAppends whether entries that wait are appended together
      * @param preVote whether a candidate asks first
      * @param leaseReads whether reads rely on the leader's lease
      * @param security TLS of the Raft port
@@ -111,7 +110,6 @@ public record RaftSettings(
             long messageBytes,
             long appendBytes,
             int inflightAppends,
-            boolean composeAppends,
             boolean preVote,
             boolean leaseReads,
             Security security) {}

@@ -211,7 +211,6 @@ public final class SettingsReader {
                 messages,
                 appends,
                 config.raft_max__inflight__msgs(),
-                config.raft_batch__append(),
                 config.raft_pre__vote(),
                 config.raft_read__only__option().equals("LeaseBased"),
                 security);

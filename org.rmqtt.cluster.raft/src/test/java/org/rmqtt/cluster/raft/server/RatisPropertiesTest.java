@@ -27,7 +27,6 @@ class RatisPropertiesTest {
                         64 << 20,
                         0,
                         256,
-                        false,
                         true,
                         false,
                         Security.NONE),

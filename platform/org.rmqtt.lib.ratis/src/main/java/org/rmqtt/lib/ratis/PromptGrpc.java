@@ -30,6 +30,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  *   <li>Requests are worked on by the thread that has read them, one of a group that does nothing else.
  *   <li>A server takes only what is meant for it, not for another one that was at its address ({@link OwnRequests}).
  *   <li>A follower is told to commit only what the request shows it to have alike ({@link #withProvenCommit}).
+ *   <li>A follower confirms only durable entries, and only in their leader's term ({@link FollowerGuard}).
  *   <li>A listener that has joined counts as caught up ({@link JoinedListeners}).
  *   <li>A joining peer that already has all entries counts as caught up.
  *   <li>The leader does not spin while a follower is down.
@@ -99,7 +100,7 @@ public final class PromptGrpc implements RpcType {
         @Override
         public GrpcServices newRaftServerRpc(RaftServer made) {
             server.set(made);
-            return super.newRaftServerRpc(made);
+            return super.newRaftServerRpc(FollowerGuard.around(made));
         }
 
         @Override
