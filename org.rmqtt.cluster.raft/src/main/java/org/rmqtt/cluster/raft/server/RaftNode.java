@@ -10,13 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -79,8 +78,7 @@ public final class RaftNode implements AutoCloseable {
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private final boolean wasMember;
     private final EarlyElection earlyElection;
-    /** The peers to which Ratis may have a channel; confined to the caller of {@link #keepHouse}. */
-    private final Set<RaftPeerId> connected = new HashSet<>();
+    private final PeerChannels channels;
 
     /**
      * Builds and starts a server, on the disk's own cluster.
@@ -130,6 +128,7 @@ public final class RaftNode implements AutoCloseable {
             release();
             throw new IOException(Causes.text(e), e);
         }
+        channels = new PeerChannels(division, settings.raft().requestTimeout());
     }
 
     /** Ratis would find out too late to say it well. */
@@ -385,29 +384,12 @@ public final class RaftNode implements AutoCloseable {
     /** Maintains its files, channels and leadership; called once a second, by a thread that may wait for the disk. */
     public void keepHouse() {
         machine.keepHouse(timer);
-        disconnectRemovedPeers();
+        channels.maintain(
+                members().stream()
+                        .map(member -> RaftPeerId.valueOf(member.id()))
+                        .collect(Collectors.toSet()),
+                isStable());
         leadership.yieldToPreferred();
-    }
-
-    /** Ratis never closes the channel to a removed peer, and gRPC would keep dialling it. */
-    private void disconnectRemovedPeers() {
-        Set<RaftPeerId> peers = new HashSet<>();
-        members().forEach(member -> peers.add(RaftPeerId.valueOf(member.id())));
-        division.getInfo()
-                .getRoleInfoProto()
-                .getLeaderInfo()
-                .getFollowerInfoList()
-                .forEach(follower ->
-                        peers.add(RaftPeerId.valueOf(follower.getId().getId())));
-        connected.addAll(peers);
-        for (RaftPeerId peer : List.copyOf(connected)) {
-            if (isStable() && !peers.contains(peer)) {
-                connected.remove(peer);
-                Threads.start(
-                        "rmqtt-raft-close",
-                        () -> server.getServerRpc().handleException(peer, new IOException("removed"), true));
-            }
-        }
     }
 
     private RaftClientRequest.Builder request() {
@@ -445,19 +427,16 @@ public final class RaftNode implements AutoCloseable {
                 .build());
     }
 
-    /**
-     * Replaces the channel to the leader if a request has failed for lack of a connection. Ratis does that only for a leader's channels. After
-     * a peer's outage, a follower's channel to it would stay in gRPC's reconnect backoff for up to two minutes. May block.
-     */
+    /** See {@link PeerChannels#reconnectToLeader}. */
     void reconnectToLeader(Throwable failure) {
-        RaftPeerId leader = division.getInfo().getLeaderId();
-        // Ratis' bundle does not export its gRPC classes; the message of their exceptions has the status code.
-        if (leader != null
-                && !leader.equals(self)
-                && isAlive()
-                && Causes.text(failure).contains("UNAVAILABLE")) {
-            server.getServerRpc().handleException(leader, new IOException(failure), true);
+        if (isAlive()) {
+            channels.reconnectToLeader(failure);
         }
+    }
+
+    /** See {@link PeerChannels#readFailed}. */
+    void readFailed(Throwable failure) {
+        channels.readFailed(failure);
     }
 
     /** Changes the members as the leader, provided that they are still the expected ones. */

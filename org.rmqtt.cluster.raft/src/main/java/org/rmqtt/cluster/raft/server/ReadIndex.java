@@ -46,7 +46,9 @@ public final class ReadIndex {
                 if (failure == null && reply.isSuccess()) {
                     result.complete(null);
                 } else {
-                    again(result, end, failure == null ? reply.getException() : failure);
+                    Throwable cause = failure == null ? reply.getException() : failure;
+                    current.readFailed(cause);
+                    again(result, end, cause);
                 }
             });
         } catch (IOException | RuntimeException e) {
