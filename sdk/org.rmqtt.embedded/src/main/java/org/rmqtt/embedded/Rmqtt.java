@@ -78,8 +78,8 @@ public final class Rmqtt implements AutoCloseable {
         }
 
         /**
-         * Adds a listener, or sets keys of one. Unless they say otherwise it has a free port of loopback, admits anonymous
-         * clients only from this machine, and lets messages wait for ever. With an {@code rmqtt-auth-*} {@linkplain #plugin plug-in},
+         * Adds a listener, or sets keys of one. Unless they say otherwise it has a free port of loopback, and admits anonymous
+         * clients only from this machine. With an {@code rmqtt-auth-*} {@linkplain #plugin plug-in},
          * {@code allow_anonymous} defaults to false.
          *
          * @param kind {@code tcp}, {@code tls}, {@code ws} or {@code wss}
@@ -90,10 +90,7 @@ public final class Rmqtt implements AutoCloseable {
                 throw new IllegalArgumentException("the listener type must be tcp, tls, ws or wss, not " + kind);
             }
             listeners
-                    .computeIfAbsent(
-                            kind,
-                            any -> new HashMap<>(
-                                    Map.of("kind", kind, "addr", "127.0.0.1:0", "message_expiry_interval", "0")))
+                    .computeIfAbsent(kind, any -> new HashMap<>(Map.of("kind", kind, "addr", "127.0.0.1:0")))
                     .putAll(keys);
             return this;
         }
@@ -119,13 +116,16 @@ public final class Rmqtt implements AutoCloseable {
             return this;
         }
 
-        /** Where shipped plug-ins store their files. The default is a temporary directory that {@link Rmqtt#close} deletes. */
+        /**
+         * Persists sessions, queued messages and retained messages in a directory, and recovers those that are there. Shipped
+         * plug-ins store their files there too; without it, they use a temporary directory that {@link Rmqtt#close} deletes.
+         */
         public Builder dataDirectory(Path directory) {
             dataDirectory = directory;
             return this;
         }
 
-        /** Keeps sessions and retained messages in a folder, and goes on with what is there; else nothing is written anywhere. */
+        /** Persists sessions and messages in this directory, instead of {@code sessions} in the {@link #dataDirectory}. */
         public Builder storage(Path sessions) {
             folder = sessions;
             return this;
@@ -151,10 +151,18 @@ public final class Rmqtt implements AutoCloseable {
             }
             return new Rmqtt(this);
         }
+
+        /** Empty if nothing is persisted, or if the plug-in does it. Its default directory is the same. */
+        private Optional<Path> journalDirectory() {
+            return shipped.containsKey(SESSION_STORAGE)
+                    ? Optional.empty()
+                    : Optional.ofNullable(folder)
+                            .or(() -> Optional.ofNullable(dataDirectory).map(data -> data.resolve("sessions")));
+        }
     }
 
     private Rmqtt(Builder wanted) {
-        Path folder = wanted.folder;
+        Path folder = wanted.journalDirectory().orElse(null);
         pluginHost = wanted.shipped.isEmpty() ? null : loadPluginHost();
         boolean authenticates = wanted.shipped.keySet().stream().anyMatch(name -> name.startsWith("rmqtt-auth-"));
         broker = new PlainBroker(wanted.loops, new TopicTrees());
@@ -164,11 +172,12 @@ public final class Rmqtt implements AutoCloseable {
                         () -> new DiskFolder(folder, 0), Runtime.getRuntime().maxMemory() / WAITING_PART, 0);
         try {
             wanted.plugins.forEach(broker::add);
+            Path clockDirectory = wanted.folder == null ? wanted.dataDirectory : wanted.folder;
+            if (clockDirectory != null) {
+                broker.restoreClock(clockDirectory);
+            }
             if (journal != null) {
-                broker.restoreClock(folder);
                 broker.recover(journal);
-            } else if (pluginHost != null && wanted.dataDirectory != null) {
-                broker.restoreClock(wanted.dataDirectory);
             }
             if (pluginHost != null) {
                 pluginHost.start(broker.services(), wanted.shipped, wanted.dataDirectory);

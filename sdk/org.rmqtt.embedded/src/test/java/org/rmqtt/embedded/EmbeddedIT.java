@@ -21,9 +21,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
+import org.eclipse.paho.client.mqttv3.MqttCallback;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
+import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.RepeatedTest;
@@ -51,6 +54,18 @@ class EmbeddedIT {
 
         Paho(String uri, String id, Consumer<MqttConnectOptions> setup) throws MqttException {
             client = new MqttClient(uri, id, new MemoryPersistence());
+            client.setCallback(new MqttCallback() {
+                @Override
+                public void messageArrived(String topic, MqttMessage message) {
+                    received.add(message.toString());
+                }
+
+                @Override
+                public void connectionLost(Throwable cause) {}
+
+                @Override
+                public void deliveryComplete(IMqttDeliveryToken token) {}
+            });
             MqttConnectOptions options = new MqttConnectOptions();
             setup.accept(options);
             client.connect(options);
@@ -185,6 +200,25 @@ class EmbeddedIT {
             assertThat(paho.first()).isEqualTo("kept");
             assertThat(BrokerTime.clock().offsetMillis()).isZero();
             assertThat(directory.resolve("sessions/level")).content().startsWith("level=8\n");
+        }
+    }
+
+    @Test
+    void aDataDirectoryPersistsSessionsAndMessages() throws Exception {
+        Rmqtt.Builder builder = Rmqtt.builder().dataDirectory(directory.resolve("new"));
+        try (Rmqtt broker = builder.start();
+                Paho publisher = new Paho(broker, "publisher")) {
+            try (Paho device = new Paho(broker.uri(), "device", options -> options.setCleanSession(false))) {
+                device.client.subscribe("commands", 1);
+            }
+            publisher.client.publish("commands", "queued".getBytes(UTF_8), 1, false);
+            publisher.retain("retained");
+        }
+        try (Rmqtt broker = builder.start();
+                Paho reader = new Paho(broker, "reader");
+                Paho device = new Paho(broker.uri(), "device", options -> options.setCleanSession(false))) {
+            assertThat(reader.first()).isEqualTo("retained");
+            assertThat(device.received.poll(1, TimeUnit.MINUTES)).isEqualTo("queued");
         }
     }
 

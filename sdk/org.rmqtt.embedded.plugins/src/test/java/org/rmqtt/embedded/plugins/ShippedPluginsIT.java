@@ -169,6 +169,22 @@ class ShippedPluginsIT {
         }
     }
 
+    @Test
+    void theStoragePluginFindsTheSessionsOfADataDirectory() throws Exception {
+        Rmqtt.Builder builder = Rmqtt.builder().dataDirectory(directory).plugin("rmqtt-ban", "");
+        try (Rmqtt broker = builder.start();
+                Paho publisher = new Paho(broker, "publisher")) {
+            try (Paho device = new Paho(broker, "device")) {
+                device.subscribe("queued");
+            }
+            publisher.publish("queued", "1");
+        }
+        try (Rmqtt broker = builder.plugin("rmqtt-session-storage", "").start();
+                Paho device = new Paho(broker, "device")) {
+            assertThat(device.next()).isEqualTo("queued=1");
+        }
+    }
+
     private static Rmqtt bridgedTo(Rmqtt remote, String name) {
         return Rmqtt.builder()
                 .plugin("rmqtt-bridge-egress-mqtt", """
