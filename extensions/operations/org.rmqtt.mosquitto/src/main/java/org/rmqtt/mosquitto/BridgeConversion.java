@@ -83,8 +83,6 @@ final class BridgeConversion {
                 .set("topics", topics)
                 .set("remap_as_mosquitto", true)
                 .set("forward_bridged", true)
-                .set("expiry_interval", "0")
-                .set("queue.max_age", "49640d")
                 .setIf("username", bridge.get("remote_username", "username").map(Option::value))
                 .setIf("password", bridge.get("remote_password", "password").map(Option::value))
                 .setIf("try_private", bridge.get("try_private").map(Option::flag))
@@ -200,7 +198,7 @@ final class BridgeConversion {
         bridge.all("local_cleansession", "round_robin", "idle_timeout", "threshold", "bridge_reload_type");
         // these have no effect before MQTT 5.0
         bridge.all("bridge_session_expiry_interval", "bridge_receive_maximum", "bridge_max_topic_alias");
-        output.notes.add("during an outage, a bridge queues up to 1,000,000 messages, also with QoS 0 or cleansession");
+        output.notes.add("during an outage, a bridge queues its messages, also with QoS 0 or cleansession");
         output.notes.add("a bridge sends the retained messages when it starts, not after every reconnect");
         bridge.get("start_type")
                 .filter(option -> !option.word(0).equals("automatic"))

@@ -281,23 +281,20 @@ final class ListenerConversion {
         }
     }
 
-    /** Mosquitto's defaults are written out where they differ from this broker's. */
+    /** Mosquitto's defaults are written out where they differ from this broker's, except for those that drop messages. */
     private void limits() {
         Section global = config.global;
         long inflight = global.number(0, 65_535, "max_inflight_messages").orElse(20L);
+        Optional<String> sessionExpiry =
+                global.get("persistent_client_expiration").map(ListenerConversion::expiry);
+        if (global.get("max_queued_messages").isEmpty()) {
+            output.notes.add("queues are limited only by the disk quota; Mosquitto drops messages beyond 1,000");
+        }
         toml.set("max_inflight", inflight == 0 ? 65_535 : inflight)
-                .set("max_mqueue_len", maxQueuedMessages(global))
+                .setIf("max_mqueue_len", maxQueuedMessages(global))
                 .set("max_packet_size", packetSize())
-                .set("message_expiry_interval", "0")
-                .set("message_retry_interval", "0")
-                .set(
-                        "session_expiry_interval",
-                        global.get("persistent_client_expiration")
-                                .map(ListenerConversion::expiry)
-                                .orElse(MAX_EXPIRY_SECONDS / DAY + "d"))
-                .setIf(
-                        "max_session_expiry_interval",
-                        global.get("persistent_client_expiration").map(ListenerConversion::expiry))
+                .setIf("session_expiry_interval", sessionExpiry)
+                .setIf("max_session_expiry_interval", sessionExpiry)
                 .setIf(
                         "max_keepalive",
                         global.number(0, 65_535, "max_keepalive").filter(seconds -> seconds > 0))
@@ -322,10 +319,11 @@ final class ListenerConversion {
                 .min(Long::compare);
     }
 
-    static int maxQueuedMessages(Section global) {
-        long queued =
-                global.number(-1, Integer.MAX_VALUE, "max_queued_messages").orElse(1000L);
-        return queued <= 0 ? Integer.MAX_VALUE : (int) queued;
+    /** Empty for no limit. */
+    static Optional<Integer> maxQueuedMessages(Section global) {
+        return global.number(-1, Integer.MAX_VALUE, "max_queued_messages")
+                .filter(count -> count > 0)
+                .map(Long::intValue);
     }
 
     private long packetSize() {

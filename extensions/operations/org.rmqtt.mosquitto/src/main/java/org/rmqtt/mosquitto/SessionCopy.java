@@ -70,7 +70,7 @@ final class SessionCopy {
         long maxExpirySeconds = global.get("persistent_client_expiration")
                 .map(ListenerConversion::expirySeconds)
                 .orElse(BrokerState.NEVER_EXPIRES);
-        int maxQueue = ListenerConversion.maxQueuedMessages(global);
+        int maxQueue = ListenerConversion.maxQueuedMessages(global).orElse(Integer.MAX_VALUE);
         for (Map.Entry<String, Client> each : file.clients.entrySet()) {
             Client client = each.getValue();
             String bridge = conversion.bridges.get(each.getKey());

@@ -67,7 +67,7 @@ class ImportToolTest {
                 "per_listener_settings true;listener 1;allow_anonymous true;listener 2 | 0:2\";allow_anonymous = false",
                 "log_type all | log.level = \"info\"",
                 "log_type error;log_type warning;connection_messages true;user mosquitto | log.level = \"warn\"",
-                "max_queued_messages 0 | max_mqueue_len = 2147483647",
+                "max_queued_messages 50 | max_mqueue_len = 50",
                 "max_queued_bytes 5000000 | mqtt.max_mqueue_bytes = 5000000",
                 "persistent_client_expiration 90s | session_expiry_interval = \"90s\"",
                 "listener 1 | max_packet_size = 0",
@@ -84,6 +84,13 @@ class ImportToolTest {
     void optionsAndDefaultsAreConverted(String config, String expected) throws IOException {
         assertThat(run(config)).isZero();
         assertThat(toml()).contains(expected.replace(';', '\n'));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"listener 1", "max_queued_messages 0"})
+    void noLimitThatDropsMessagesIsAdded(String config) throws IOException {
+        assertThat(run(config)).isZero();
+        assertThat(toml()).doesNotContain("max_mqueue", "expiry_interval");
     }
 
     @ParameterizedTest
