@@ -15,12 +15,12 @@ import org.rmqtt.api.mqtt.QoS;
  */
 public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery delivery, Limits limits, Expiry expiry) {
 
-    /** RMQTT's defaults, for tests and for a listener without settings of its own. */
+    /** The built-in defaults, for tests and for a listener without settings of its own. */
     public static final ConnectionPolicy DEFAULT = new ConnectionPolicy(
             new Access(true, CertificateName.NONE, false, false),
             new KeepAlive(0, 65_535, true, 0.75),
-            new Delivery(16, 1000, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
-            new Limits(65_535, QoS.EXACTLY_ONCE, 0, 0, 32, 1 << 20),
+            new Delivery(64, 1000, 0, Duration.ofSeconds(1), Duration.ZERO),
+            new Limits(65_535, QoS.EXACTLY_ONCE, 0, 0, 32, 2 << 20),
             new Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ofMinutes(5)));
 
     /** Which part of a client certificate replaces the user name. */

@@ -23,7 +23,7 @@ class ClientLimitsTest {
                 LISTENER.keepAlive(),
                 new ConnectionPolicy.Delivery(
                         1, 2, 3, Duration.ofMinutes(1), LISTENER.delivery().retryInterval()),
-                new ConnectionPolicy.Limits(65_535, QoS.EXACTLY_ONCE, 0, 4, 32, 1 << 20, 5, 1 << 30),
+                new ConnectionPolicy.Limits(65_535, QoS.EXACTLY_ONCE, 0, 4, 32, 2 << 20, 5, 1 << 30),
                 new ConnectionPolicy.Expiry(Duration.ofHours(6), Duration.ofHours(7), Duration.ZERO));
         ClientLimits typed = ClientLimits.NONE
                 .withMaxInflight(1)

@@ -364,9 +364,9 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "max_inflight",
             description = "Maximum number of unacknowledged QoS 1 and 2 messages in flight to one client. It is also "
-                    + "the Receive Maximum in CONNACK, up to 32767. The shipped configuration sets 64.")
+                    + "the Receive Maximum in CONNACK, up to 32767.")
     @Takes(from = "1", to = "65535", change = NEW)
-    int max__inflight() default 16;
+    int max__inflight() default 64;
 
     /** Messages that wait for a client behind them. */
     @AttributeDefinition(
@@ -430,9 +430,9 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "message_retry_interval",
             description = "Time without progress after which a message is resent to an MQTT 3 client; 0 for never."
-                    + " It doubles with each retry, and is checked once per second. The shipped configuration sets 0.")
+                    + " It doubles with each retry, and is checked once per second.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "1d", change = NEW)
-    String message__retry__interval() default "20s";
+    String message__retry__interval() default "0";
 
     /** Lifetime of a message that has none of its own; 0 for no end. */
     @AttributeDefinition(
@@ -465,7 +465,7 @@ import org.rmqtt.api.config.Takes;
             description = "Maximum size of a packet from a client; 0 for no limit. It is sent to the client in "
                     + "CONNACK. The MQTT protocol limit of 256 MB always applies.")
     @Takes(value = Takes.Form.SIZE_OR_ZERO, from = "64", to = "4GB", change = NEW)
-    String max__packet__size() default "1MB";
+    String max__packet__size() default "2MB";
 
     /** Whether a client may connect without user name. */
     @AttributeDefinition(

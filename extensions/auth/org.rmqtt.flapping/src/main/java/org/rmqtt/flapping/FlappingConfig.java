@@ -127,5 +127,5 @@ import org.rmqtt.api.config.Takes;
             name = "message_expiry_interval",
             description = "How long an announcement stays queued for an offline client. 0 means that it never expires.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "49640d")
-    String message__expiry__interval() default "5m";
+    String message__expiry__interval() default "0";
 }

@@ -126,10 +126,9 @@ public @interface RaftConfig {
     /** Snapshots. */
     @AttributeDefinition(
             name = "Snapshot compression",
-            description = "Compression algorithm for Raft snapshots. Every node can read all of them. The shipped "
-                    + "configuration sets `zstd`.")
+            description = "Compression algorithm for Raft snapshots. Every node can read all of them.")
     @Takes(words = {"zstd", "lz4", "zlib", "snappy", "none"})
-    String compression() default "none";
+    String compression() default "zstd";
 
     /** Health. */
     @AttributeDefinition(

@@ -84,7 +84,7 @@ public final class SysTopic implements BrokerListener, PluginFigures {
                 description = "How long a `$SYS` message stays queued for an offline client. 0 means that it never"
                         + " expires.")
         @Takes(value = Takes.Form.DURATION, from = "0", to = "49640d")
-        String message__expiry__interval() default "5m";
+        String message__expiry__interval() default "0";
 
         /** Whose topics. */
         @AttributeDefinition(

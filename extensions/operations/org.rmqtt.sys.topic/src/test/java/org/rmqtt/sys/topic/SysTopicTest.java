@@ -119,14 +119,14 @@ class SysTopicTest {
 
     @Test
     void aChangeCountsForTheNextMessageAndAWrongOneChangesNothing() {
-        assertThat(created("a").properties().expirySeconds()).isEqualTo(300);
+        assertThat(created("a").properties().hasExpiry()).isFalse();
 
-        plugin.modified(Map.of("publish_interval", "1d", "publish_qos", 2, "message_expiry_interval", "0"));
+        plugin.modified(Map.of("publish_interval", "1d", "publish_qos", 2, "message_expiry_interval", "5m"));
         plugin.modified(Map.of("publish_interval", "1ms", "publish_qos", 0));
 
         Message message = created("a");
         assertThat(message.qos()).isEqualTo(QoS.EXACTLY_ONCE);
-        assertThat(message.properties().hasExpiry()).isFalse();
+        assertThat(message.properties().expirySeconds()).isEqualTo(300);
     }
 
     @Test

@@ -84,7 +84,7 @@ public @interface ApiConfig {
     @AttributeDefinition(
             name = "Message expiry",
             description =
-                    "The message expiry interval of non-retained messages that are published through the API without one. 0 means that they never expire, which is what the shipped file sets.")
+                    "The message expiry interval of non-retained messages that are published through the API without one. 0 means that they never expire.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "31d")
-    String message__expiry__interval() default "5m";
+    String message__expiry__interval() default "0";
 }
