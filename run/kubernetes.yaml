@@ -11,23 +11,14 @@ metadata:
   name: rmqtt
 data:
   rmqtt.toml: |
-    mqtt.store_full.session_expiry_interval = "2h"
     listener.tcp.external.addr = "0.0.0.0:1883"
     # Not "local": a sidecar proxy connects from loopback.
     listener.tcp.external.allow_anonymous = false
-    listener.tcp.external.max_inflight = 64
-    listener.tcp.external.max_mqueue_len = 100_000
-    listener.tcp.external.message_expiry_interval = "0"
-    listener.tcp.external.message_retry_interval = "0"
-    listener.tcp.external.session_expiry_interval = "14d"
     http.laddr = "0.0.0.0:6060"
     plugins.dir = "plugins/"
     plugins.default_startups = ["rmqtt-cluster-raft", "rmqtt-http-api"]
-  rmqtt-http-api.toml: |
-    message_expiry_interval = "0"
   rmqtt-cluster-raft.toml: |
     laddr = "0.0.0.0:6003"
-    on_stop = "drain"
     node_grpc_addrs = ["1@rmqtt-0.rmqtt:5363", "2@rmqtt-1.rmqtt:5363", "3@rmqtt-2.rmqtt:5363"]
     raft_peer_addrs = ["1@rmqtt-0.rmqtt:6003", "2@rmqtt-1.rmqtt:6003", "3@rmqtt-2.rmqtt:6003"]
 ---

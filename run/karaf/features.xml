@@ -12,14 +12,13 @@
       disabled_default_startups =
     </config>
     <config name="org.rmqtt.mqtt">
-      mqueue_store_qos0 = true
+      # See the manual for the keys.
     </config>
     <config name="org.rmqtt.session.storage">
-      storage.type = disk
+      # See the manual for the keys.
     </config>
     <config name="org.rmqtt.acl">
       # Without the key rules, clients may use all topics but $SYS.
-      disconnect_if_pub_rejected = true
     </config>
     <config name="org.rmqtt.ban">
       # Bans are managed through the HTTP API.
@@ -27,11 +26,6 @@
     <config name="org.rmqtt.transport.listener-tcp.local">
       addr = 127.0.0.1:1883
       allow_anonymous = local
-      max_inflight = 64
-      max_mqueue_len = 100000
-      session_expiry_interval = 14d
-      message_expiry_interval = 0
-      message_retry_interval = 0
     </config>
 
     <bundle start-level="30" dependency="true">org.osgi.util.function</bundle>
@@ -123,7 +117,6 @@
     <feature version="@version@">rmqtt-libraries</feature>
     <config name="org.rmqtt.http.api">
       # Requests need a credential, such as the token in the file admin-token of the data directory.
-      http_request_log = false
     </config>
     <bundle>org.rmqtt.alarms</bundle>
     <bundle>org.rmqtt.http.api</bundle>
@@ -193,7 +186,7 @@
   <feature name="rmqtt-operations" version="@version@" description="Alarms, $SYS topics and web hooks">
     <feature version="@version@">rmqtt-libraries</feature>
     <config name="org.rmqtt.sys.topic">
-      publish_interval = 1m
+      # See the manual for the keys.
     </config>
     <bundle>org.rmqtt.alarms</bundle>
     <bundle>org.rmqtt.sys.topic</bundle>

@@ -192,6 +192,10 @@ final class CommandSpecs {
                 .option("--acme-url", "URL", "The directory of the ACME CA. Default: that of Let's Encrypt.")
                 .flag("--accept-terms", "Accepts the terms of service of the ACME CA.")
                 .option("--alarm-url", "URL", "A web-hook for alarms. Default: log/alarms.log in the data directory.")
+                .option(
+                        "--when-full",
+                        "ACTION",
+                        "What a full disk does: refuse publishers, or evict the sessions offline longest. Default: refuse.")
                 .option("--nodes", "HOSTS", "The nodes of a Raft cluster, with commas. Each gets a directory in DIR.")
                 .option(
                         "--install-dir",

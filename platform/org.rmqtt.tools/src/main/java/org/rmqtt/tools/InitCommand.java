@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.rmqtt.support.file.Terminal;
 import org.rmqtt.tools.init.Installer;
@@ -40,7 +41,17 @@ record InitCommand(Arguments arguments) {
         String alarmUrl = ask("--alarm-url", "Web-hook for alarms", "file://log/alarms.log");
         Path installDir =
                 path(arguments.value("--install-dir", "")).orElse(nodes.isEmpty() ? directory : Path.of("/etc/rmqtt"));
-        return new Setup(hosts, user, cert, key, alarmUrl, nodes, installDir, acmeUrl);
+        return new Setup(hosts, user, cert, key, alarmUrl, nodes, installDir, acmeUrl, evictsSessions());
+    }
+
+    private boolean evictsSessions() {
+        String question =
+                "When the disk is full, refuse publishers, or evict the sessions that have been offline longest? (refuse, evict)";
+        return switch (ask("--when-full", question, "refuse").toLowerCase(Locale.ROOT)) {
+            case "refuse" -> false;
+            case "evict" -> true;
+            default -> throw new IllegalArgumentException("--when-full: expected refuse or evict");
+        };
     }
 
     private Optional<String> acmeUrl() {

@@ -73,7 +73,8 @@ class CertCommandTest {
                 "file://a",
                 List.of(nodes),
                 installDir,
-                Optional.empty());
+                Optional.empty(),
+                false);
         install(directory, setup);
     }
 
@@ -287,7 +288,16 @@ class CertCommandTest {
         Optional<Path> none = Optional.empty();
         install(
                 root,
-                new Setup(List.of("mqtt"), "a", none, none, "file://a", List.of(), root, Optional.of("https://a")));
+                new Setup(
+                        List.of("mqtt"),
+                        "a",
+                        none,
+                        none,
+                        "file://a",
+                        List.of(),
+                        root,
+                        Optional.of("https://a"),
+                        false));
 
         cert(0, "listen DIR");
 

@@ -95,7 +95,7 @@ class CommandCoverageIT {
         run(
                 "init",
                 "site --host localhost --user ada --alarm-url file://alarms.log --nodes 127.0.0.1,127.0.0.2,127.0.0.3"
-                        + " --install-dir installed" + CERTIFICATE,
+                        + " --when-full evict --install-dir installed" + CERTIFICATE,
                 0,
                 "ada");
         run("init", "public --acme --accept-terms --acme-url https://127.0.0.1:1/ --host localhost", 0, "Port 80");

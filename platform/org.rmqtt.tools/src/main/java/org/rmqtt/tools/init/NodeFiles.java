@@ -53,15 +53,10 @@ final class NodeFiles {
         files.put(API_FILE, """
                 # The administrator's token for the dashboard and the HTTP API.
                 http_bearer_token = "%s"
-                message_expiry_interval = "0"
                 """.formatted(token));
         files.put("plugins/rmqtt-session-storage.toml", """
-                # The disk quota for sessions and messages. At the quota, publishers are refused.
-                storage.disk.max_size = "10GB"
-                """);
-        files.put("plugins/rmqtt-retainer.toml", """
-                # A larger message is delivered but not retained. Raise it together with max_packet_size.
-                max_payload_size = "2MB"
+                # The disk quota for sessions and messages; 0 for half of the file system. At the quota, publishers are refused.
+                #storage.disk.max_size = "0"
                 """);
         files.put("plugins/rmqtt-web-hook.toml", """
                 # Where alarms go. Use a URL that notifies somebody; see docs/guides/monitoring.md.
@@ -121,28 +116,18 @@ final class NodeFiles {
                 # rmqtt-auth-file checks passwords against the file passwd. Add a device with: rmqttd user add NAME
                 # To choose a password, or while the broker is stopped: rmqttd passwd FILE USER
                 plugins.default_startups = ["rmqtt-auth-file", "rmqtt-web-hook"%s]
-                # A client's queue drops its oldest messages at this size, so that a forgotten session cannot fill the disk.
-                mqtt.max_mqueue_bytes = "256MB"
-                # A nearly full store expires the sessions that have been offline longest, but none earlier than this.
-                mqtt.store_full.session_expiry_interval = "2h"
+                # A full store refuses publishers. With this key, it first deletes the sessions that have been offline longest,
+                # with their messages, but none that has been offline for less than this.
+                %smqtt.store_full.session_expiry_interval = "2h"
 
                 # Every listener has these values, unless it sets its own.
                 listener.defaults.allow_anonymous = false
                 # A user cannot take over the session of another user.
                 listener.defaults.session_takeover = "refuse"
-                # Per client: messages in flight, queued messages, and their expiry (0 for none).
-                listener.defaults.max_inflight = 64
-                listener.defaults.max_mqueue_len = 100_000
-                listener.defaults.message_expiry_interval = "0"
-                # No resends to a connected MQTT 3 client, which would get duplicates if it acknowledges late.
-                listener.defaults.message_retry_interval = "0"
-                # An MQTT 3 client that is offline for longer loses its session and its queued messages.
-                listener.defaults.session_expiry_interval = "14d"
-                # A larger packet disconnects its sender. plugins/rmqtt-retainer.toml has the limit for retained messages.
-                listener.defaults.max_packet_size = "2MB"
-                # Raise these for busy publishers, or for many clients behind one address.
-                listener.defaults.max_publishes_per_second = 1000
+                # Raise this for many clients behind one address.
                 listener.defaults.max_connections_per_address = 1000
+                # Slows down a client that publishes faster; 0 for no limit.
+                #listener.defaults.max_publishes_per_second = 0
                 # The files are reloaded when they change.
                 listener.defaults.cert = %s
                 listener.defaults.key = %s
@@ -156,6 +141,7 @@ final class NodeFiles {
                 """.formatted(
                         nodeId,
                         plugins,
+                        setup.evictsSessions() ? "" : "#",
                         quote(acme.or(setup::cert).orElse(setup.installDir().resolve("server.pem"))),
                         quote(acme.or(setup::key).orElse(setup.installDir().resolve("server.key"))),
                         acme.or(setup::cert).isEmpty() ? ecdsa() : "",

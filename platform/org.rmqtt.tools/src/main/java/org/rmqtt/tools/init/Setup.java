@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param nodes the hosts of a cluster; empty for a single node
  * @param installDir where the broker will find the files
  * @param acmeUrl the directory URL of an ACME CA whose terms the user has accepted; empty for none
+ * @param evictsSessions whether a full store deletes the sessions that have been offline longest, instead of refusing publishers
  */
 public record Setup(
         List<String> hosts,
@@ -26,7 +27,8 @@ public record Setup(
         String alarmUrl,
         List<String> nodes,
         Path installDir,
-        Optional<String> acmeUrl) {
+        Optional<String> acmeUrl,
+        boolean evictsSessions) {
     private static final String HOST = "[A-Za-z0-9][A-Za-z0-9.-]{0,252}|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f]{0,4}";
     private static final String DNS_NAME = "([A-Za-z0-9][A-Za-z0-9-]*\\.)*[A-Za-z][A-Za-z0-9-]*";
     private static final String USER = "\\w[\\w.@-]{0,63}";

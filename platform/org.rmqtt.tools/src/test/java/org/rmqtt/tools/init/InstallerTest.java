@@ -34,7 +34,7 @@ class InstallerTest {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         Optional<Path> pem = Optional.of(Files.writeString(directory.resolve("own.pem"), ""));
         Setup setup = new Setup(
-                List.of("mqtt"), "ada", pem, pem, "https://a/\"b", List.of(nodes), installDir, Optional.empty());
+                List.of("mqtt"), "ada", pem, pem, "https://a/\"b", List.of(nodes), installDir, Optional.empty(), false);
         new Installer(setup, (file, user, password) -> Files.writeString(file, user))
                 .install(directory, new PrintStream(printed, true, UTF_8));
         return printed.toString(UTF_8);
@@ -43,7 +43,8 @@ class InstallerTest {
     private static void installServiceWithCa(Path target) throws Exception {
         Optional<Path> none = Optional.empty();
         Path service = Path.of("/etc/rmqtt");
-        Setup setup = new Setup(List.of("mqtt"), "ada", none, none, "https://a", List.of(), service, Optional.empty());
+        Setup setup =
+                new Setup(List.of("mqtt"), "ada", none, none, "https://a", List.of(), service, Optional.empty(), false);
         new Installer(setup, (file, user, password) -> Files.writeString(file, user))
                 .install(target, new PrintStream(new ByteArrayOutputStream(), true, UTF_8));
     }
@@ -105,13 +106,16 @@ class InstallerTest {
                 .doesNotContain("ecdsa");
     }
 
-    @Test
-    void noListenerResendsToAConnectedClient() throws Exception {
-        install();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFullStoreEvictsSessionsOnlyOnRequest(boolean evicts) {
+        Optional<Path> none = Optional.empty();
+        Setup setup = new Setup(
+                List.of("mqtt"), "ada", none, none, "https://a", List.of(), directory, Optional.empty(), evicts);
 
-        assertThat(directory.resolve("rmqtt.toml"))
-                .content()
-                .contains("listener.defaults.message_retry_interval = \"0\"");
+        assertThat(new NodeFiles(setup).of(1).get("rmqtt.toml").lines())
+                .filteredOn(line -> line.startsWith("mqtt.store_full.session_expiry_interval = "))
+                .hasSize(evicts ? 1 : 0);
     }
 
     @Test
@@ -160,7 +164,8 @@ class InstallerTest {
                         "file://alarms.log",
                         List.of(one, other),
                         Path.of("/etc/rmqtt"),
-                        Optional.empty()))
+                        Optional.empty(),
+                        false))
                 .withMessage("--nodes names a host twice");
     }
 }

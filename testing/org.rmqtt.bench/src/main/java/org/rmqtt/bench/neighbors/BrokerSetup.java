@@ -71,7 +71,7 @@ final class BrokerSetup {
                 password_file config/passwd
                 connection_messages false
                 max_inflight_messages 64
-                max_queued_messages 100000
+                max_queued_messages 0
                 set_tcp_nodelay true
                 listener %d 127.0.0.1
                 listener %d 127.0.0.1

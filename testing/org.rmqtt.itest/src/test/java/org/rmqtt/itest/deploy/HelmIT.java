@@ -98,23 +98,6 @@ class HelmIT {
     }
 
     @Test
-    void messagesAreNotResentUnlessTheConfigurationSaysSo() throws Exception {
-        assertThat(run("helm template CHART")).contains("listener.tcp.external.message_retry_interval = \"0\"");
-        assertThat(run("helm template CHART --set config=listener.tcp.external.message_retry_interval='5s'"))
-                .containsOnlyOnce("message_retry_interval");
-    }
-
-    @Test
-    void sessionsLastTwoWeeksUnlessTheConfigurationSaysOtherwise() throws Exception {
-        assertThat(run("helm template CHART")).contains("listener.tcp.external.session_expiry_interval = \"14d\"");
-        assertThat(run("helm template CHART --set config=listener.tcp.external.session_expiry_interval='1d'"))
-                .containsOnlyOnce("external.session_expiry_interval");
-        assertThat(run("helm template CHART --set config=mqtt.store_full.session_expiry_interval='1d'"))
-                .containsOnlyOnce("store_full")
-                .contains("listener.tcp.external.session_expiry_interval = \"14d\"");
-    }
-
-    @Test
     void theWorkflowsPassActionlint() throws Exception {
         List<String> line = new ArrayList<>(List.of(command("actionlint").get(0)));
         try (Stream<Path> workflows = Files.list(BrokerProcess.root().resolve(".github/workflows"))) {
@@ -195,11 +178,6 @@ class HelmIT {
                     .await(
                             "/plugins/2/rmqtt-plugin-template",
                             answer -> answer.text().contains("ACTIVE"));
-            assertThat(containers
-                            .api(12, token)
-                            .get("/plugins/2/rmqtt-http-api/config")
-                            .text())
-                    .contains("\"message_expiry_interval\":\"0\"");
             String metrics = get("servicemonitor/rmqtt", ".spec.endpoints[0].relabelings[0]")
                     .get("replacement")
                     .getAsString();

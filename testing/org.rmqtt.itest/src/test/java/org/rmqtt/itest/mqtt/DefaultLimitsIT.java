@@ -2,11 +2,7 @@ package org.rmqtt.itest.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerPool;
@@ -82,22 +78,6 @@ class DefaultLimitsIT {
             assertThat(queued(broker)).containsExactly("t/state=on", "t/api=on");
             sensor.subscribe("t/#", 1);
             assertThat(sensor.rest()).containsExactlyInAnyOrder("t/state=on", "t/api=on");
-        }
-    }
-
-    @Test
-    void theShippedFilesExpireNoQueuedMessageAsTheChecklistSays() throws IOException {
-        try (Stream<Path> files = Files.walk(BrokerProcess.root().resolve("config"))) {
-            for (Path file : files.filter(each -> each.toString().matches(".*/rmqtt(-http-api|-bridge.*)?\\.toml"))
-                    .toList()) {
-                assertThat(Files.readAllLines(file))
-                        .as(file.toString())
-                        .filteredOn(line -> line.matches("(listener\\S*\\.message_|message_|)expiry_interval = .*"))
-                        .allMatch(line -> line.endsWith("\"0\""));
-                if (file.toString().contains("bridge-ingress")) {
-                    assertThat(file).content().contains("\nexpiry_interval = \"0\"");
-                }
-            }
         }
     }
 }
