@@ -48,7 +48,7 @@ public interface NodeConfig {
                 .toList();
     }
 
-    /** The access that a rollback of this node would give back, as sentences with their remedies. Blocks. */
+    /** The access that a rollback of this node would give back, and the messages that it would drop, as sentences with their remedies. Blocks. */
     default List<String> rollbackRisks() {
         return List.of();
     }

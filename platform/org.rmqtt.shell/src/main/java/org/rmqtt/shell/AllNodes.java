@@ -205,7 +205,7 @@ public final class AllNodes {
                     values + (setting.plugin() + " " + setting.key()).strip() + " (" + place + ")",
                     runtime.nodeId());
         }
-        config.rollbackRisks().forEach(risk -> table.row("a rollback grants access", risk, runtime.nodeId()));
+        config.rollbackRisks().forEach(risk -> table.row("rollback risk", risk, runtime.nodeId()));
         return table;
     }
 

@@ -109,12 +109,12 @@ class CheckIT {
         write("plugins/rmqtt-bridge-egress-mqtt.toml", "bridges = []");
         write("plugins/rmqtt-bridge-egress-nats.toml", "[[bridges]]\nentries = []");
         write("plugins/rmqtt-web-hook.toml", "urls = ['http://hook_1/']\nrule.client_connected = []");
+        write("plugins/rmqtt-http-api.toml", "message_expiry_interval = '5m'");
         assertThat(check(1, write("rmqtt.toml", "listener.tcp.a.addr = '0.0.0.0:1'"), "--production"))
                 .contains(
                         "errors: 0, warnings: 0",
                         "listener.tcp.a accepts connections without TLS",
-                        "rmqtt-session-storage: storage.disk.max_size is not set",
-                        "rmqtt-http-api: message_expiry_interval is not set")
+                        "rmqtt-http-api: message_expiry_interval is 5m")
                 .containsPattern("ok +Refuse anonymous clients")
                 .containsPattern("manual +Test a restore");
     }

@@ -64,14 +64,6 @@ final class ProductionChecklist {
         return started.stream().filter(plugin -> declares.test(plugin, key));
     }
 
-    private List<String> unsetInApi(String key, String finding) {
-        return api
-                .filter(plugin -> !Configured.plugin(loaded, plugin).has(key))
-                .map(plugin -> plugin + ": " + key + finding)
-                .stream()
-                .toList();
-    }
-
     /** {@code zones} is the item as a running node answers it. */
     List<ChecklistItem> items(ChecklistItem zones, ChecklistItem logins) {
         return Stream.of(access(), capacity(), List.of(logins), data(), cluster(zones), monitoring())
@@ -108,23 +100,30 @@ final class ProductionChecklist {
     }
 
     private List<ChecklistItem> capacity() {
-        List<String> rates = new ArrayList<>(listeners(
+        return List.of(
+                checked("Review the settings that can lose acknowledged messages", List.of())
+                        .withWarnings(LossySettings.find(loaded, started)),
+                manual("Size the heap"),
+                manual("Allow one file descriptor per connection"),
+                rateLimits());
+    }
+
+    /** No rate suits every deployment, so a listener without one is only named. */
+    private ChecklistItem rateLimits() {
+        List<String> connections = listeners(
+                each -> each.isReachableListener() && !each.limits("max_connections_per_address"),
+                ".max_connections_per_address is unlimited");
+        List<String> rates = listeners(
                 each -> each.isReachableListener()
                         && !each.limits("max_publishes_per_second")
                         && !each.limits("max_bytes_per_second"),
-                " has neither max_publishes_per_second nor max_bytes_per_second"));
-        rates.addAll(listeners(
-                each -> each.isReachableListener() && !each.limits("max_connections_per_address"),
-                ".max_connections_per_address is unlimited"));
-        return List.of(
-                checked("Review the limits that drop acknowledged messages", unreviewedLimits())
-                        .withWarnings(
-                                listeners(
-                                        each -> !each.has("session_expiry_interval"),
-                                        ".session_expiry_interval is not set: an MQTT 3 client that is offline for 2 hours loses its session and its messages")),
-                manual("Size the heap"),
-                manual("Allow one file descriptor per connection"),
-                checked("Set rate limits and a connection limit per address", rates));
+                " has neither max_publishes_per_second nor max_bytes_per_second");
+        String title = "Set rate limits and a connection limit per address";
+        return connections.isEmpty() && !rates.isEmpty()
+                ? new ChecklistItem(title, ChecklistItem.Status.MANUAL, rates)
+                : checked(
+                        title,
+                        Stream.concat(rates.stream(), connections.stream()).toList());
     }
 
     /** {@code cpuTime} is that of one login of each user, if an authenticator can estimate it. */
@@ -153,17 +152,14 @@ final class ProductionChecklist {
         Configured storage = Configured.plugin(loaded, plugin);
         String type = plugin.isEmpty() ? "ram" : storage.text("storage.type");
         boolean isOnDisk = List.of("", "disk", "sled").contains(type);
+        String quota = "Check the disk quota of the session storage";
         return List.of(
                 partlyChecked(
                         "Put the data directory on a persistent disk",
                         finding(
                                 type.equals("ram"),
                                 "sessions are not persisted: the session storage is disabled, or its storage.type is ram")),
-                checked(
-                        "Limit the size of the session storage",
-                        finding(
-                                isOnDisk && !storage.limits("storage.disk.max_size"),
-                                plugin + ": storage.disk.max_size is not set")),
+                isOnDisk && !storage.limits("storage.disk.max_size") ? manual(quota) : checked(quota, List.of()),
                 manual("Back up the sessions, and in a cluster the replicated state"),
                 manual("Back up the configuration, password files, secrets, bans and tokens"),
                 manual("Test a restore"));
@@ -248,25 +244,6 @@ final class ProductionChecklist {
         } catch (IOException e) {
             return List.of("the mode of " + directory + " cannot be read; run the check as the broker's user");
         }
-    }
-
-    /** The limits whose defaults are lower than the shipped values. Any explicit value counts as reviewed. */
-    private List<String> unreviewedLimits() {
-        String expiry = " is not set: messages expire after 5 minutes";
-        List<String> findings = new ArrayList<>(listeners(
-                each -> !each.has("max_mqueue_len"),
-                ".max_mqueue_len is not set: 1,000 messages per client are queued"));
-        findings.addAll(listeners(each -> !each.has("message_expiry_interval"), ".message_expiry_interval" + expiry));
-        findings.addAll(unsetInApi("message_expiry_interval", expiry));
-        startedWith("bridges.0.expiry_interval").forEach(plugin -> {
-            Configured bridges = Configured.plugin(loaded, plugin);
-            bridges.keys().stream()
-                    .filter(key -> key.matches("bridges\\.\\d+\\.enable") && bridges.isTrue(key))
-                    .map(key -> key.replace("enable", "expiry_interval"))
-                    .filter(key -> !bridges.has(key))
-                    .forEach(key -> findings.add(plugin + ": " + key + expiry));
-        });
-        return findings;
     }
 
     private static ChecklistItem clusterSize(Configured raft) {

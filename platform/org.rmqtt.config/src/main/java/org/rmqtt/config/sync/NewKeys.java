@@ -126,7 +126,7 @@ public final class NewKeys {
         return (setting.plugin().isEmpty() ? "rmqtt" : setting.plugin()) + ".toml";
     }
 
-    private static List<String> read(String resource) {
+    static List<String> read(String resource) {
         try (InputStream in = Objects.requireNonNull(NewKeys.class.getResourceAsStream(resource))) {
             return new String(in.readAllBytes(), UTF_8).lines().toList();
         } catch (IOException e) {

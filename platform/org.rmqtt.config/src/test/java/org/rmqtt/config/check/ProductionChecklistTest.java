@@ -40,7 +40,6 @@ class ProductionChecklistTest {
             "http_bearer_token", "rmqtt-http-api",
             "storage.disk.max_size", "rmqtt-session-storage",
             "rule.alarm_raised.0.action", "rmqtt-web-hook",
-            "bridges.0.expiry_interval", "rmqtt-bridge-ingress-mqtt",
             "node_grpc_addrs", "rmqtt-cluster-raft",
             "raft_peer_addrs", "rmqtt-cluster-raft");
 
@@ -55,17 +54,12 @@ class ProductionChecklistTest {
             key = 'k'
             ticket_secret_file = 't'
             allow_anonymous = false
-            max_mqueue_len = 10
             message_expiry_interval = '0'
             max_publishes_per_second = 5
             max_connections_per_address = 7
-            session_expiry_interval = '14d'
             [listener.tcp.local]
             addr = '127.0.0.1:1883'
             allow_anonymous = true
-            max_mqueue_len = 20
-            message_expiry_interval = '1h'
-            session_expiry_interval = '2h'
             [listener.ws.off]
             enable = false
             addr = '0.0.0.0:8080'
@@ -178,17 +172,11 @@ class ProductionChecklistTest {
             rmqtt-http-api | message_expiry_interval = '0' | http_allow_anonymous = true | http_allow_anonymous is true
             main | enable = false | "" | listener.ws.off accepts connections without TLS
             main | ", cert = 'c'" | "" | http.cert or http.key is not set
-            main | max_mqueue_len = 10 | "" | listener.tls.a.max_mqueue_len is not set
-            main | message_expiry_interval = '1h' | "" | listener.tcp.local.message_expiry_interval is not set
-            main | session_expiry_interval = '2h' | "" | listener.tcp.local.session_expiry_interval is not set
             main | per_second = 5 | per_second = 0 | listener.tls.a has neither max_publishes_per_second
             main | max_connections_per_address = 7 | "" | listener.tls.a.max_connections_per_address is unlimited
             main | ticket_secret_file = 't' | "" | listener.tls.a.ticket_secret_file is not set
-            rmqtt-http-api | message_expiry_interval = '0' | "" | rmqtt-http-api: message_expiry_interval is not set
-            rmqtt-session-storage | 1GB | 0 | storage.disk.max_size is not set
             rmqtt-session-storage | disk.max_size = '1GB' | type = 'ram' | sessions are not persisted
             rmqtt-web-hook | alarm_raised | alarm_cleared | has no rule.alarm_raised
-            rmqtt-bridge-ingress-mqtt | expiry_interval = '0' | "" | bridges.0.expiry_interval is not set
             rmqtt-cluster-raft | ", '3@c:1'" | "" | raft_peer_addrs is 2
             rmqtt-cluster-raft | secret | "discovery = {seeds = ['a'], expect = 4}\\nsecret" | discovery.expect is 4
             rmqtt-cluster-raft | sixteen- | "" | set tls.certificate
@@ -233,16 +221,55 @@ class ProductionChecklistTest {
         assertThat(findings().contains(finding)).isEqualTo(withAuthenticator);
     }
 
-    @Test
-    void aNewCheckWarnsWithoutOpeningOrHidingAnItem() {
-        files.compute(MAIN, (name, text) -> text.replace("session_expiry_interval = '2h'", ""));
+    private void prepend(String file, String lines) {
+        files.merge(file, lines.replace(';', '\n') + "\n", (old, added) -> added + old);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            main | listener.defaults.max_mqueue_len = 100_000 | listener.tls.a.max_mqueue_len is 100000 (main:1)
+            main | listener.defaults.message_expiry_interval = '5m' | listener.tcp.local.message_expiry_interval is 5m
+            main | listener.defaults.session_expiry_interval = '0' | listener.tls.a.session_expiry_interval is 0
+            main | mqtt.store_full.session_expiry_interval = '2h' | a full store deletes offline sessions
+            main | mqtt.delayed_publish_immediate = true | before it is due
+            rmqtt-tenants | [[tenants]];client_limits.max_mqueue_len = 5 | tenants.0.client_limits.max_mqueue_len is 5
+            rmqtt-link | [[grants]];queue.max_size = '1GB' | rmqtt-link: grants.0.queue.max_size is 1GB
+            rmqtt-link | [[links]];queue = {when_full = 'reject', max_age = '7d'} | links.0.queue.max_age is 7d
+            rmqtt-republish | [[bridges]];[[bridges.entries]];remote.qos = 0 | forwarded with QoS 0
+            rmqtt-queue | [[queues]];when_full = 'drop_oldest' | queues.0.when_full is drop_oldest
+            rmqtt-cluster-broadcast | queue.max_messages = 5 | rmqtt-cluster-broadcast: queue.max_messages is 5
+            rmqtt-cluster-raft | min_replicas = 1 | a failover can lose
+            """)
+    void aSettingThatCanLoseAMessageIsAWarning(String file, String lines, String finding) {
+        prepend(file, lines);
+        assertThat(findings()).anyMatch(text -> text.contains(finding));
         assertThat(items())
                 .map(ChecklistItem::status)
                 .contains(ChecklistItem.Status.WARNING)
                 .doesNotContain(ChecklistItem.Status.OPEN);
+    }
 
-        files.compute(MAIN, (name, text) -> text.replace("max_mqueue_len = 20", ""));
-        assertThat(items()).map(ChecklistItem::status).contains(ChecklistItem.Status.OPEN);
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            main | listener.defaults.max_mqueue_len = 5;mqtt.mqueue_when_full = 'reject'
+            main | listener.defaults.max_mqueue_len = 2147483647;listener.defaults.session_expiry_interval = '49640d'
+            rmqtt-link | [[links]];queue = {when_full = 'reject', max_size = '1GB'}
+            rmqtt-link | [[links]];enable = false;queue.max_age = '1d'
+            rmqtt-queue | [[queues]];max_size = '1GB'
+            rmqtt-session-storage | storage.type = 'redis';min_replicas = '1'
+            """)
+    void aLimitThatLosesNothingIsNotListed(String file, String lines) {
+        prepend(file, lines);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void theDefaultRateAndDiskQuotaOpenNoItem() {
+        files.compute(MAIN, (name, text) -> text.replace("max_publishes_per_second = 5", ""));
+        files.put("rmqtt-session-storage", "");
+        assertThat(items())
+                .map(ChecklistItem::status)
+                .doesNotContain(ChecklistItem.Status.OPEN, ChecklistItem.Status.WARNING);
     }
 
     @Test

@@ -47,6 +47,12 @@ public final class TestCatalog {
         int max__sessions() default 0;
 
         int delayed__publish__max() default 0;
+
+        boolean delayed__publish__immediate() default false;
+
+        String mqueue__when__full() default "drop_oldest";
+
+        String store__full_session__expiry__interval() default "0";
     }
 
     @interface Plugins {

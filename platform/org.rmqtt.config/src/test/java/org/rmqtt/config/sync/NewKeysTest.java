@@ -38,9 +38,9 @@ class NewKeysTest {
         Loaded started = load("plugins.default_startups = ['rmqtt-guard']", guard, Map.of());
 
         assertThat(RollbackRisks.of(started, catalog, null, data))
-                .containsExactly("the previous release ignores " + data.resolve("a.keys"));
+                .containsOnlyOnce("the previous release ignores " + data.resolve("a.keys"));
         assertThat(RollbackRisks.of(load("", guard, Map.of()), catalog, null, data))
-                .isEmpty();
+                .noneMatch(risk -> risk.contains("a.keys"));
     }
 
     @Test

@@ -332,7 +332,8 @@ class SharedConfigIT {
         assertThat(api(1).get("/bans").text()).contains("thief");
         assertThat(api(1).get("/cluster/update").object().getAsJsonArray("warnings"))
                 .as("a rollback undoes no revocation")
-                .allMatch(warning -> warning.toString().contains("without http_bearer_token"));
+                .allMatch(warning ->
+                        warning.toString().matches(".*(without http_bearer_token|drops messages by default).*"));
         api(1).await("/alarms", answer -> alarms(answer).contains("revocation of users/pump"));
 
         assertThat(api(1).call("DELETE", LINKS + "plant", null).text()).contains("\"pending\":true");

@@ -3,7 +3,6 @@ package org.rmqtt.itest.rehearsal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.Map;
 import java.util.stream.IntStream;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
@@ -22,14 +21,6 @@ final class Ballast {
 
     Ballast(int heapMegabytes) {
         messages = 10 * heapMegabytes * ((1 << 20) / PADDING.length());
-    }
-
-    /** Before the nodes start: the backlog must outlast the run. */
-    void configure(Production production) {
-        production.general.putAll(Map.of(
-                "listener.tls.external.message_expiry_interval", "'0'",
-                "listener.tls.external.session_expiry_interval", "'7d'",
-                "listener.tls.external.max_mqueue_len", Integer.toString(2 * messages)));
     }
 
     private static Peer resume(Site site, int session) throws IOException {

@@ -42,6 +42,10 @@ final class Node {
     private final Containers containers;
     private final Path directory;
     private Map<String, String> environment = Map.of();
+
+    /** The settings that the rollback check has advised. They apply while the node has the previous release. */
+    final Map<String, String> rollbackVariables = new HashMap<>();
+
     private Process process;
 
     Node(Containers containers, Path directory, int ordinal, int host) {

@@ -69,6 +69,9 @@ final class Production {
                 enable = true
                 name = "plant"
                 server = "tcp://%s:1883"
+                # As the rollback check advises. A variable cannot set the key of a table.
+                expiry_interval = "0"
+                queue = { max_messages = 2147483647, max_size = "1000GB", max_age = "49640d" }
                 [[bridges.entries]]
                 local.topic_filter = "$tenant/acme/data/#"
                 remote.topic = "data/bridged"

@@ -120,9 +120,6 @@ public final class Rehearse implements Callable<Integer> {
                 new Site(deployment, directory, Map.of(Containers.DOWN_TIMEOUT, "5s", "RMQTT_JAVA_OPTS", javaOptions));
         Ballast ballast = new Ballast(heap);
         boolean hasBallast = isFull && !plan.stream().allMatch(Step::fills);
-        if (hasBallast) {
-            ballast.configure(site.production);
-        }
         if (plan.stream().anyMatch(Step::fills)) {
             FillSteps.configure(site.production);
         }

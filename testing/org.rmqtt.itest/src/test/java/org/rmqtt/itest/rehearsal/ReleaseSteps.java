@@ -8,12 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
 /** Rolling updates to this build and their rollback, by the commands of the upgrade guide. */
 final class ReleaseSteps {
     private static final String TO_REMOVE = "before a rollback";
+    private static final Pattern TO_SET = Pattern.compile("drops messages by default; set in (\\S+)\\.toml: (.*)");
     private static final Pattern CODE_BLOCK = Pattern.compile("(?s)```(\\w+)\n(.*?)```");
 
     private ReleaseSteps() {}
@@ -44,9 +47,23 @@ final class ReleaseSteps {
 
     static void downgrade(Stage stage) throws Exception {
         for (Node node : stage.site().nodes) {
-            assertThat(status(node)).doesNotContain(TO_REMOVE);
+            String status = status(node);
+            assertThat(status).doesNotContain(TO_REMOVE);
+            setAdvisedKeys(node, status);
             assertThat(update(node).getAsJsonArray("new_keys")).isEmpty();
             install(stage, node, previousRelease(), commands("Roll back", "sh"));
+        }
+    }
+
+    /** Uses variables, because a rollback of the chart restores files that have limits. */
+    private static void setAdvisedKeys(Node node, String status) {
+        for (MatchResult advice : TO_SET.matcher(status).results().toList()) {
+            String prefix = advice.group(1).equals("rmqtt") ? "RMQTT_" : "RMQTT_PLUGIN_" + advice.group(1) + "_";
+            Pattern.compile("(\\S+) = \"?(\\w+)")
+                    .matcher(advice.group(2))
+                    .results()
+                    .forEach(key -> node.rollbackVariables.put(
+                            (prefix + key.group(1)).replaceAll("\\W", "_").toUpperCase(Locale.ROOT), key.group(2)));
         }
     }
 
@@ -56,7 +73,9 @@ final class ReleaseSteps {
 
     /** Warnings give exit code 1. */
     private static String check(Node node, String command) throws Exception {
-        return node.exec(command + " || [ $? = 1 ]");
+        StringBuilder variables = new StringBuilder();
+        node.rollbackVariables.forEach((name, value) -> variables.append(name + "=" + value + " "));
+        return node.exec(variables + command + " || [ $? = 1 ]");
     }
 
     /** The commands in the {@code sh} or {@code console} blocks of a section. */
@@ -90,7 +109,8 @@ final class ReleaseSteps {
                 } else if (command.startsWith("rmqttd check ")) {
                     assertThat(check(node, command).lines())
                             .anyMatch(line -> line.contains("errors: 0"))
-                            .noneMatch(line -> line.contains(TO_REMOVE));
+                            .noneMatch(line -> line.contains(TO_REMOVE))
+                            .noneMatch(TO_SET.asPredicate());
                 } else {
                     assertThat(command).as("a command of the guide").startsWith("rmqttd ");
                     node.exec(command);

@@ -210,6 +210,9 @@ final class Site implements AutoCloseable {
         }
         Map<String, String> variables = new HashMap<>(environment);
         variables.putAll(moreEnvironment);
+        if (!node.isUpToDate()) {
+            variables.putAll(node.rollbackVariables);
+        }
         switch (deployment) {
             case DEB, LISTS ->
                 node.start(
