@@ -520,7 +520,7 @@ import org.rmqtt.api.config.Takes;
             description = "Whether `$limit/{n}/...` and `$exclusive/...` subscriptions are enabled. If not, they are "
                     + "ordinary topic filters.")
     @Takes(change = NEW)
-    boolean limit__subscription() default false;
+    boolean limit__subscription() default true;
 
     /** Whether $delayed topics are understood. */
     @AttributeDefinition(

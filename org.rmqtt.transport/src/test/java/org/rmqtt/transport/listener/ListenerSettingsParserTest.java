@@ -34,6 +34,7 @@ class ListenerSettingsParserTest {
                 .isEqualTo(new ListenerSettings.Limits(1_024_000, 500, Duration.ofSeconds(30), 0, 0));
         assertThat(settings.proxyTimeout()).isNull();
         assertThat(settings.tls()).isNull();
+        assertThat(settings.policy().access().limitSubscription()).isTrue();
         assertThat(settings.policy().access().allowAnonymous()).isFalse();
         assertThat(settings.policy().keepAlive()).isEqualTo(ConnectionPolicy.DEFAULT.keepAlive());
         assertThat(settings.policy().delivery()).isEqualTo(ConnectionPolicy.DEFAULT.delivery());

@@ -127,6 +127,10 @@ public final class TestCatalog {
 
         boolean proxy__protocol() default false;
 
+        boolean delayed__publish() default true;
+
+        boolean limit__subscription() default true;
+
         @Takes(words = {"false", "local", "true"})
         String allow__anonymous() default "false";
 

@@ -201,11 +201,11 @@ class LimitsIT {
         }
     }
 
-    /** Without limit_subscription these are topics like others. */
+    /** With limit_subscription = false these are topics like others. */
     @Test
     void aLimitedFilterIsATopicLikeOthersWhereItIsNotEnabled() throws IOException {
-        try (Peer one = Peer.of(5, unique("one")).connect(port());
-                Peer two = Peer.of(5, unique("two")).connect(port())) {
+        try (Peer one = Peer.of(5, unique("one")).connect(port("retry"));
+                Peer two = Peer.of(5, unique("two")).connect(port("retry"))) {
             assertThat(one.subscribe("$exclusive/" + topic, 1)).isEqualTo(1);
             assertThat(two.subscribe("$exclusive/" + topic, 1)).isEqualTo(1);
             assertThat(two.subscribe("$limit/x/" + topic, 1)).isEqualTo(1);

@@ -72,6 +72,7 @@ final class Production {
                 # As the rollback check advises. A variable cannot set the key of a table.
                 expiry_interval = "0"
                 queue = { max_messages = 2147483647, max_size = "1000GB", max_age = "49640d" }
+                dead_letters = { max_messages = 2147483647, max_size = "1000GB", max_age = "49640d" }
                 [[bridges.entries]]
                 local.topic_filter = "$tenant/acme/data/#"
                 remote.topic = "data/bridged"
