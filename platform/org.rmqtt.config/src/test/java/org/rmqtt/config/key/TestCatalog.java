@@ -47,6 +47,12 @@ public final class TestCatalog {
         int max__sessions() default 0;
 
         int delayed__publish__max() default 0;
+
+        boolean delayed__publish__immediate() default false;
+
+        String mqueue__when__full() default "drop_oldest";
+
+        String store__full_session__expiry__interval() default "0";
     }
 
     @interface Plugins {
@@ -120,6 +126,10 @@ public final class TestCatalog {
         boolean tcp__keepalive() default true;
 
         boolean proxy__protocol() default false;
+
+        boolean delayed__publish() default true;
+
+        boolean limit__subscription() default true;
 
         @Takes(words = {"false", "local", "true"})
         String allow__anonymous() default "false";
