@@ -64,11 +64,7 @@ final class StateMeter implements StateBudget.Usage {
         MemoryBudget memory = broker.memory();
         NodeJournal node = broker.nodeDelivery().journal();
         JournalAttachment journal = node.current();
-        index = journal == null
-                ? 0
-                : journal.records() * (node.isReplicated() ? StateWeight.REPLICATED_RECORD : StateWeight.JOURNAL_RECORD)
-                        + (long) journal.payloads().size() * StateWeight.SHARED_PAYLOAD
-                        + journal.indexBytes();
+        index = journal == null ? 0 : journal.indexWeight(node.isReplicated());
         node.setIndexFull(isIndexFull());
         memory.state().sampleFill();
         long before = memory.limit();

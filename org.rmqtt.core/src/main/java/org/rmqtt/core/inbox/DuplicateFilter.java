@@ -21,7 +21,7 @@ final class DuplicateFilter {
     static final int GUARANTEED_WINDOWS = 256;
 
     static final int MAX_WINDOWS = 65_536;
-    private static final int MAX_RECENT = 65_536;
+    static final int MAX_RECENT = 65_536;
 
     /** The newest numbers are the ones that senders repeat, so some are held even if the node's allowance is used up. */
     private static final int MIN_RECENT = 16;
@@ -77,7 +77,7 @@ final class DuplicateFilter {
         this.loop = loop;
     }
 
-    private static long key(long number) {
+    static long key(long number) {
         return number >>> MessageNumbers.ROW_BITS;
     }
 

@@ -8,11 +8,12 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
@@ -27,8 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class EvictedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(EvictedQueue.class);
 
-    private static final int RUN_BYTES = 36;
     private static final int MARK_BYTES = 64;
+
+    /** So many records of a session that has ended are dropped each millisecond. */
+    private static final int DISCARD_AT_ONCE = 4096;
 
     private final Inbox inbox;
 
@@ -124,14 +127,23 @@ public final class EvictedQueue {
         }
     }
 
-    void addAll(NumberRuns backlog, long sharedUpTo, LongPredicate isLive) {
+    /** Adds listed entries, without some that are gone. */
+    void addAll(NumberRuns backlog, long sharedUpTo, NavigableSet<Long> gone) {
         hasShares |= backlog.first() <= sharedUpTo;
-        backlog.forEach(number -> {
-            if (isLive.test(number)) {
-                numbers.addLast(number, inbox.positions().nextOdd());
+        backlog.forEachRun((first, end) -> {
+            long from = first;
+            for (long gap : gone.subSet(first, end)) {
+                addRange(from, gap);
+                from = gap + 1;
             }
+            addRange(from, end);
         });
         weigh();
+    }
+
+    private void addRange(long first, long end) {
+        int count = (int) (end - first);
+        numbers.addLast(first, inbox.positions().nextOdd(count), count);
     }
 
     /**
@@ -153,7 +165,7 @@ public final class EvictedQueue {
     }
 
     private void weigh() {
-        long now = (long) RUN_BYTES * (scanned.runs() + numbers.runs()) + (long) MARK_BYTES * qos0Count();
+        long now = scanned.heapBytes() + numbers.heapBytes() + (long) MARK_BYTES * qos0Count();
         inbox.delivery().memory().weigh((int) (now - weight));
         weight = now;
     }
@@ -357,10 +369,37 @@ public final class EvictedQueue {
         }
     }
 
+    /**
+     * The session is ending: drops its messages. Most records of a long queue are dropped in later turns, or by the next start.
+     *
+     * @param keepsNewest whether the newest message stays, so that it can be read
+     */
+    public void discard(boolean keepsNewest) {
+        NumberQueue older = scanned;
+        NumberQueue newer = numbers;
+        forget();
+        if (keepsNewest) {
+            Slot newest = (newer.size() > 0 ? newer : older).last();
+            addLast(newest.number(), newest.position(), /* isBySharedSubscription= */ false);
+        }
+        discard(older, newer, older.size() + newer.size() - size());
+    }
+
+    private void discard(NumberQueue older, NumberQueue newer, int count) {
+        int now = Math.min(count, inbox.journal().node().env().batchLimit(DISCARD_AT_ONCE));
+        for (int i = 0; i < now; i++) {
+            inbox.log().drop((older.size() > 0 ? older : newer).removeFirst());
+        }
+        if (now < count) {
+            inbox.journal().loop().schedule(() -> discard(older, newer, count - now), 1, TimeUnit.MILLISECONDS);
+        }
+    }
+
     /** Another node continues the session: forgets the messages, whose records stay. */
     public void forget() {
-        while (!isEmpty()) {
-            removeFirst();
-        }
+        scanned = new NumberQueue();
+        numbers = new NumberQueue();
+        qos0 = null;
+        weigh();
     }
 }

@@ -7,17 +7,22 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.journal.LongList;
 import org.rmqtt.core.journal.MessageHeader;
-import org.rmqtt.core.journal.Payload;
+import org.rmqtt.core.journal.PackedLongs;
 import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptEntryProto;
@@ -62,7 +67,15 @@ public final class InboxLoader {
     private final List<Long> unreadable = new ArrayList<>(0);
 
     /** Indexes of the entries in the order of the queue. */
-    private int[] queue;
+    private LongList queue;
+
+    /** About so many of the newest entries keep their filter numbers in the index. */
+    private int exactFilterNumbers;
+
+    /** The filter numbers of older entries; null if there are none. */
+    private RecoveredWindows windows;
+
+    private final LongConsumer addToWindows = this::addToWindows;
 
     /** How many of the oldest entries the client may have received. */
     private int mayBeSent;
@@ -84,6 +97,12 @@ public final class InboxLoader {
     public InboxLoader(MemoryQuota quota, boolean isFailover) {
         this.quota = quota;
         this.isFailover = isFailover;
+        this.exactFilterNumbers = isFailover ? DuplicateFilter.MAX_RECENT : PackedLongs.BLOCK;
+    }
+
+    /** Any entry may be removed before {@link #finish}, and the duplicate filter must then not have its number. */
+    void expectRemovals() {
+        exactFilterNumbers = Integer.MAX_VALUE;
     }
 
     /**
@@ -104,9 +123,13 @@ public final class InboxLoader {
                 return;
             }
             entryBytes += record.size() + OVERHEAD;
-            index(record.number(), proto.getEntry(), payload == null ? null : MessageHeader.of(payload));
+            KeptEntryProto entry = proto.getEntry();
+            index(
+                    record.number(),
+                    entry,
+                    payload == null ? MessageHeader.parse(entry.getContent()) : MessageHeader.of(payload));
             if (quota.take(record.size() + OVERHEAD) || !isInJournal) {
-                loaded.put(record.number(), new Loaded(proto.getEntry(), payload, record.isShared()));
+                loaded.put(record.number(), new Loaded(entry, payload, record.isShared()));
             }
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             skip(record.number(), e);
@@ -114,14 +137,20 @@ public final class InboxLoader {
     }
 
     /** Adds a record from the scan of the journal; {@code payload} is the one that an entry refers to, or null. */
-    void add(long number, KeptProto record, Payload payload, Message itsMessage) throws InvalidProtocolBufferException {
+    void add(long number, KeptProto record, ScannedPayloads.Found payload) throws InvalidProtocolBufferException {
         if (!record.hasEntry()) {
             addOther(number, record);
             return;
         }
         KeptEntryProto entry = record.getEntry();
         entryBytes += (payload == null ? entry.getContent().size() : InboxEntry.LARGE) + OVERHEAD;
-        index(number, entry, payload == null ? null : payload.header());
+        if (payload == null) {
+            index(number, entry, MessageHeader.parse(entry.getContent()));
+        } else {
+            index(number, entry, payload.onceNumber(), payload.onceNumber() != 0, payload.size());
+        }
+
+        Message itsMessage = payload == null ? null : payload.message();
         if ((payload == null || itsMessage != null)
                 && quota.take(entry.getContent().size() + OVERHEAD)) {
             loaded.put(number, new Loaded(entry, itsMessage, payload != null));
@@ -134,22 +163,22 @@ public final class InboxLoader {
     }
 
     /** Adds an entry from the scan of the journal, without the message that is inside it. */
-    void addUnread(long number, KeptEntryProto entry, MessageHeader header) throws InvalidProtocolBufferException {
+    void addUnread(long number, KeptEntryProto entry, MessageHeader header) {
         entryBytes += header.size() + OVERHEAD;
         index(number, entry, header);
     }
 
     /** Adds an entry from the scan of the journal, which stays there; {@code payload} is the one that it refers to, or null. */
-    void addUnread(ScannedRecord entry, Payload payload) {
+    void addUnread(ScannedRecord entry, ScannedPayloads.Found payload) {
         entryBytes += (payload == null ? entry.contentBytes : InboxEntry.LARGE) + OVERHEAD;
-        boolean isOnce = payload == null ? entry.isOnce : payload.header().isOnce();
-        long messageNumber =
-                payload == null ? entry.messageNumber : payload.header().number();
+        boolean isOnce = payload == null ? entry.isOnce : payload.onceNumber() != 0;
+        long messageNumber = payload == null ? entry.messageNumber : payload.onceNumber();
         index.add(entry, filterNumber(messageNumber, entry.share, isOnce), isOnce);
-        unrestoredBytes += payload == null ? entry.size : payload.header().size();
+        unrestoredBytes += payload == null ? entry.size : payload.size();
+        index.removeFilterNumbers(exactFilterNumbers, addToWindows);
     }
 
-    /** Adds the entries that another set of the scan has passed on; they stay in the journal. */
+    /** Adds the entries that another set of the scan has passed on; they stay in the journal. A checkpoint has their filter numbers. */
     void inherit(InboxLoader other, LongPredicate which) {
         int before = index.size();
         index.addAll(other.index, which);
@@ -157,10 +186,24 @@ public final class InboxLoader {
         isSizeEstimated = true;
     }
 
-    private void index(long number, KeptEntryProto entry, MessageHeader known) throws InvalidProtocolBufferException {
-        MessageHeader header = known == null ? MessageHeader.parse(entry.getContent()) : known;
-        index.add(number, entry, filterNumber(header.number(), entry.getShare(), header.isOnce()), header.isOnce());
-        unrestoredBytes += header.size();
+    private void index(long number, KeptEntryProto entry, MessageHeader header) {
+        index(number, entry, header.number(), header.isOnce(), header.size());
+    }
+
+    private void index(long number, KeptEntryProto entry, long messageNumber, boolean isOnce, int size) {
+        index.add(number, entry, filterNumber(messageNumber, entry.getShare(), isOnce), isOnce);
+        unrestoredBytes += size;
+        index.removeFilterNumbers(exactFilterNumbers, addToWindows);
+    }
+
+    private void addToWindows(long filterNumber) {
+        windows = windows == null ? new RecoveredWindows(quota) : windows;
+        windows.add(filterNumber);
+    }
+
+    /** The index of the entry at a place in the queue. */
+    private int entryAt(int place) {
+        return (int) queue.get(place);
     }
 
     private long filterNumber(long messageNumber, String share, boolean isOnce) {
@@ -182,10 +225,10 @@ public final class InboxLoader {
     public void finish(LongFunction<RecordRef> records, Journal journal, Runnable done) {
         queue = index.inOrder(number -> records.apply(number) != null);
         others.keySet().removeIf(number -> records.apply(number) == null);
-        mayBeSent = sentCount(queue);
+        mayBeSent = sentCount();
         List<RecordRef> wanted = new ArrayList<>();
         for (int place = 0; place < mayBeSent; place++) {
-            long number = index.record(queue[place]);
+            long number = index.record(entryAt(place));
             if (!loaded.containsKey(number)) {
                 wanted.add(records.apply(number));
             }
@@ -210,17 +253,17 @@ public final class InboxLoader {
         });
     }
 
-    private int sentCount(int[] entries) {
+    private int sentCount() {
         KeptSentProto last = null;
         for (KeptProto record : others.values()) {
             last = record.hasSent() ? record.getSent() : last;
         }
-        int head = headCount(entries);
+        int head = headCount();
         if (last == null || last.getWindow() > 0) {
             return last == null ? 0 : Math.min(last.getWindow(), head);
         }
         for (int i = 0; i < head && last.getPacketId() != 0; i++) {
-            if (index.packetId(entries[i]) == last.getPacketId()) {
+            if (index.packetId(entryAt(i)) == last.getPacketId()) {
                 return i + 1;
             }
         }
@@ -229,10 +272,14 @@ public final class InboxLoader {
     }
 
     /** How many entries precede the listed backlog. */
-    private int headCount(int[] entries) {
-        long first = backlog.isEmpty() ? RecordSet.NONE : backlog.get(0).first();
+    private int headCount() {
+        if (backlog.isEmpty()) {
+            return queue.size();
+        }
+
+        long first = backlog.get(0).first();
         int count = 0;
-        while (count < entries.length && index.record(entries[count]) < first) {
+        while (count < queue.size() && index.record(entryAt(count)) < first) {
             count++;
         }
         return count;
@@ -298,11 +345,14 @@ public final class InboxLoader {
                 default -> LOG.warn("Ignored record {} of an inbox: unknown record type", number);
             }
         }
+        if (windows != null) {
+            windows.restore(inbox);
+        }
         checkpoint.getRecentList().forEach(number -> addRecent(inbox, number));
         averageBytes = checkpoint.getAverageBytes();
         sharedUpTo = checkpoint.getSharedUpTo();
         inbox.noteShared(sharedUpTo);
-        long lastOrder = queue.length == 0 ? 0 : index.order(queue[queue.length - 1]);
+        long lastOrder = queue.size() == 0 ? 0 : index.order(entryAt(queue.size() - 1));
         int lastPacketId = lastPacketId(released, checkpoint);
         inbox.restored(Math.max(lastOrder, checkpoint.getOrder()), lastPacketId, entryBytes);
         return restoreQueue(inbox, released, releasedIds, pendingRetained, lastPacketId);
@@ -310,24 +360,26 @@ public final class InboxLoader {
 
     private int lastPacketId(List<InboxEntry> released, KeptCheckpointProto checkpoint) {
         int last = released.isEmpty() ? 0 : released.get(released.size() - 1).packetId();
-        int head = headCount(queue);
-        for (int place = 0; place <= queue.length; place++) {
+        int head = headCount();
+        for (int place = 0; place <= queue.size(); place++) {
             last = place == head && !backlog.isEmpty() ? checkpoint.getPacketId() : last;
-            last = place == queue.length || index.packetId(queue[place]) == 0 ? last : index.packetId(queue[place]);
+            last = place == queue.size() || index.packetId(entryAt(place)) == 0 ? last : index.packetId(entryAt(place));
         }
         return last;
     }
 
     /** Queues the listed entries; returns the queue, which is null if it was and there are none. */
-    private EvictedQueue queueBacklog(Inbox inbox, EvictedQueue evicted, boolean hasReleased) {
+    private EvictedQueue queueBacklog(Inbox inbox, EvictedQueue evicted) {
         if (backlog.isEmpty()) {
             return evicted;
         }
         EvictedQueue all = evicted == null ? new EvictedQueue(inbox) : evicted;
-        RecordSet records = inbox.log().records();
+        NavigableSet<Long> released = others.values().stream()
+                .filter(KeptProto::hasReleased)
+                .map(record -> record.getReleased().getEntry())
+                .collect(Collectors.toCollection(TreeSet::new));
         int before = all.size();
-        backlog.forEach(
-                numbers -> all.addAll(numbers, sharedUpTo, number -> !hasReleased || records.get(number) != null));
+        backlog.forEach(numbers -> all.addAll(numbers, sharedUpTo, released));
         unrestoredBytes += (long) (all.size() - before) * averageBytes;
         return all;
     }
@@ -339,16 +391,16 @@ public final class InboxLoader {
             List<KeptOwedProto> pendingRetained,
             int lastPacketId) {
         InboxLog log = inbox.log();
-        int head = headCount(queue);
+        int head = headCount();
         long highest = 0;
         int sent = 0;
         List<InboxEntry> entries = new ArrayList<>();
         EvictedQueue evicted = null;
         Map<Origin, Origin> origins = new HashMap<>();
-        for (int place = 0; place < queue.length; place++) {
-            int i = queue[place];
+        for (int place = 0; place < queue.size(); place++) {
+            int i = entryAt(place);
             long number = index.record(i);
-            evicted = place == head ? queueBacklog(inbox, evicted, !released.isEmpty()) : evicted;
+            evicted = place == head ? queueBacklog(inbox, evicted) : evicted;
             boolean isOutOfOrder = number < highest && index.packetId(i) != 0;
             highest = Math.max(highest, number);
             if (isOutOfOrder) {
@@ -394,10 +446,10 @@ public final class InboxLoader {
                 log.drop(number);
             }
         }
-        evicted = head == queue.length ? queueBacklog(inbox, evicted, !released.isEmpty()) : evicted;
+        evicted = head == queue.size() ? queueBacklog(inbox, evicted) : evicted;
         if (evicted != null) {
             evicted.recoveredBytes = unrestoredBytes;
-            evicted.isRecoveredSizeExact = !isSizeEstimated && backlog.isEmpty() && queue.length == index.size();
+            evicted.isRecoveredSizeExact = !isSizeEstimated && backlog.isEmpty() && queue.size() == index.size();
         }
         return new RecoveredContent(released, entries, sent, evicted, lastPacketId, pendingRetained, delayed);
     }

@@ -8,7 +8,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,6 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.NodeJournal;
-import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.journal.SessionNumbers;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptInheritedProto;
@@ -53,11 +51,7 @@ public final class InboxScan {
     /** The sets that have got staged records. */
     private final List<Found> stagedSets = new ArrayList<>();
 
-    /** In the order of their locations; each holds one reference until {@link #finish}. */
-    private final List<Payload> payloads = new ArrayList<>();
-
-    /** The messages of the first payloads that were read, as far as there is memory. */
-    private final Map<Payload, Message> messages = new IdentityHashMap<>();
+    private final ScannedPayloads payloads;
 
     /** The payloads that have a legacy commit record. */
     private final Set<Long> committed = new HashSet<>();
@@ -156,6 +150,7 @@ public final class InboxScan {
         this.node = node;
         this.journal = journal;
         this.quota = quota;
+        this.payloads = new ScannedPayloads(journal.payloads());
     }
 
     /** Takes the next record of the journal; false if it is of another kind or useless. */
@@ -210,7 +205,7 @@ public final class InboxScan {
 
     /** False if the record is useless. */
     private boolean addStaged(Found set, long location, ScannedRecord record, KeptProto other) {
-        Payload payload = other == null ? payloadAt(record.payloadLocation) : null;
+        ScannedPayloads.Found payload = other == null ? payloads.at(record.payloadLocation) : null;
         if (other == null && record.payloadLocation != 0 && payload == null || set.has(record.number)) {
             return false;
         }
@@ -220,7 +215,7 @@ public final class InboxScan {
             set.loader.addOther(record.number, other);
         }
         RecordKind kind = other == null ? RecordKind.ENTRY : RecordKind.of(other);
-        addRecord(set, new RecordRef(record.number, location, payload, null, kind));
+        addRecord(set, record.number, location, payload, kind);
         return true;
     }
 
@@ -253,31 +248,8 @@ public final class InboxScan {
         if (header == null) {
             header = message == null ? MessageHeader.parse(encoded) : MessageHeader.of(message);
         }
-        Payload payload = journal.payloads().recovered(header, location);
-        journal.payloads().retain(payload);
-        payloads.add(payload);
-        if (message != null) {
-            messages.put(payload, message);
-        }
+        payloads.add(location, header, message);
         return true;
-    }
-
-    /** Null if there is none, as for location 0. */
-    private Payload payloadAt(long location) {
-        int low = 0;
-        int high = location == 0 ? -1 : payloads.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            long found = payloads.get(middle).number();
-            if (found == location) {
-                return payloads.get(middle);
-            } else if (found < location) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return null;
     }
 
     private Found set(long inbox, long set) {
@@ -323,24 +295,24 @@ public final class InboxScan {
             throws InvalidProtocolBufferException {
         set.unstage();
         long payloadLocation = record.getEntry().getMessage();
-        Payload payload = payloadAt(payloadLocation);
+        ScannedPayloads.Found payload = payloads.at(payloadLocation);
         if (payloadLocation != 0 && payload == null || set.has(number)) {
             return false;
         }
         if (omitted == null) {
-            set.loader.add(number, record, payload, payload == null ? null : messages.get(payload));
+            set.loader.add(number, record, payload);
         } else {
             set.loader.addUnread(number, record.getEntry(), omitted);
         }
-        addRecord(set, new RecordRef(number, location, payload, null, RecordKind.of(record)));
+        addRecord(set, number, location, payload, RecordKind.of(record));
         return true;
     }
 
-    private void addRecord(Found set, RecordRef record) {
-        if (record.payload() != null) {
-            journal.payloads().retain(record.payload());
+    private void addRecord(Found set, long number, long location, ScannedPayloads.Found payload, RecordKind kind) {
+        if (payload != null) {
+            journal.payloads().retain(payload.payload());
         }
-        set.add(record);
+        set.add(new RecordRef(number, location, payload == null ? null : payload.payload(), null, kind));
     }
 
     private boolean addLegacy(long session, long location, KeptProto record) throws InvalidProtocolBufferException {
@@ -348,6 +320,8 @@ public final class InboxScan {
         if ((record.getEntry().getFlags() & LEGACY_CONDITIONAL) != 0) {
             set.conditional = set.conditional.isEmpty() ? new HashMap<>() : set.conditional;
             set.conditional.put(location, record.getEntry().getMessage());
+            set.unstage();
+            set.loader.expectRemovals();
         }
         return add(set, location, location, record, null);
     }
@@ -388,7 +362,7 @@ public final class InboxScan {
         losers.forEach(RecordSet::clear);
         winners.values().forEach(winner -> winner.records().writeAbsent());
         obsolete.forEach(journal::drop);
-        payloads.forEach(journal.payloads()::release);
+        payloads.releaseAll();
         return winners.values();
     }
 

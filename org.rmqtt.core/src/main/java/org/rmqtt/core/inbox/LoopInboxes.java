@@ -8,10 +8,10 @@ import org.rmqtt.core.metrics.Counters;
 /** What the inboxes of one loop share. Confined to the loop. */
 public final class LoopInboxes {
     /** About how many bytes a window of a duplicate filter takes. */
-    private static final int WINDOW_BYTES = 320;
+    static final int WINDOW_BYTES = 320;
 
     /** The duplicate filters of a loop may take one part in so many of the memory for messages. */
-    private static final int FILTER_PARTS = 32;
+    public static final int FILTER_PARTS = 32;
 
     private final LoopDelivery delivery;
     private final Counters.Page counters;

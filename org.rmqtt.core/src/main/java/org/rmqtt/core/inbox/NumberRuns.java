@@ -3,6 +3,7 @@ package org.rmqtt.core.inbox;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /** Ascending record numbers, run-length encoded as pairs of (distance from the end of the previous run, length). */
 public final class NumberRuns {
@@ -22,14 +23,14 @@ public final class NumberRuns {
         this.pairs = encoded;
     }
 
-    /** Adds a number above all others. */
-    void add(long number) {
+    /** Adds consecutive numbers above all others. */
+    void add(long number, int count) {
         assert number >= end;
         if (number != end) {
             close();
             start = number;
         }
-        end = number + 1;
+        end = number + count;
     }
 
     private void close() {
@@ -57,14 +58,34 @@ public final class NumberRuns {
         return encoded().stream().mapToLong(Long::longValue).sum() - 1;
     }
 
+    /** How many numbers there are. */
+    long count() {
+        List<Long> all = encoded();
+        long count = 0;
+        for (int i = 1; i < all.size(); i += 2) {
+            count += all.get(i);
+        }
+        return count;
+    }
+
+    /** Gets consecutive numbers. */
+    @FunctionalInterface
+    interface RunVisitor {
+        /** {@code end} is exclusive. */
+        void visit(long first, long end);
+    }
+
     void forEach(LongConsumer visitor) {
+        forEachRun((first, end) -> LongStream.range(first, end).forEach(visitor));
+    }
+
+    void forEachRun(RunVisitor visitor) {
         List<Long> all = encoded();
         long next = 0;
         for (int i = 0; i + 1 < all.size(); i += 2) {
-            next += all.get(i);
-            for (long stop = next + all.get(i + 1); next < stop; next++) {
-                visitor.accept(next);
-            }
+            long first = next + all.get(i);
+            next = first + all.get(i + 1);
+            visitor.visit(first, next);
         }
     }
 }

@@ -27,7 +27,14 @@ public final class QueuePositions {
     }
 
     int nextOdd() {
-        return (int) (lastOdd += STEP);
+        return nextOdd(1);
+    }
+
+    /** The first position of so many messages. */
+    int nextOdd(int count) {
+        int first = (int) (lastOdd + STEP);
+        lastOdd += (long) count * STEP;
+        return first;
     }
 
     /** Whether a position is of the series of QoS 0 messages. */

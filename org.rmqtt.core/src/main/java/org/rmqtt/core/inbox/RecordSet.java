@@ -10,6 +10,7 @@ import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.Payload;
+import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.wire.CopyRecordProto;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptInheritedProto;
@@ -33,6 +34,9 @@ public final class RecordSet {
 
     /** One listing has the numbers of so many entries at most. */
     private static final int MAX_LISTED = 16_384;
+
+    /** Records are reported as packed in steps of so many. The others are charged like any record of the journal. */
+    private static final int REPORT_STEP = 16;
 
     private static final long[] NO_NUMBERS = {};
 
@@ -59,6 +63,10 @@ public final class RecordSet {
     /** Null unless absent entries have been written to the journal. */
     private AbsentBlocks absent;
 
+    // what the journal has been told of the table
+    private int reportedRecords;
+    private long reportedWeight;
+
     /** An incomplete set without records. */
     public RecordSet(NodeJournal node) {
         this.node = node;
@@ -83,6 +91,8 @@ public final class RecordSet {
 
     private void use(JournalAttachment newJournal) {
         journal = newJournal;
+        reportedRecords = 0;
+        reportedWeight = 0;
         earlierLosses = newJournal == null ? 0 : (int) newJournal.losses();
     }
 
@@ -111,6 +121,24 @@ public final class RecordSet {
         droppedEarlier = dropped.isEmpty()
                 ? NO_NUMBERS
                 : dropped.stream().mapToLong(Long::longValue).toArray();
+        report();
+    }
+
+    /** The client state that the index of these records is charged on a single node; 0 for a few records. */
+    public long indexWeight() {
+        return reportedWeight;
+    }
+
+    /** Tells the journal how much heap the table takes; to be called after each change. */
+    private void report() {
+        int records = (table.size() - table.absent()) / REPORT_STEP * REPORT_STEP;
+        int rows = table.size() / REPORT_STEP * REPORT_STEP;
+        long weight = rows == 0 ? 0 : StateWeight.packedRecords(rows, table.heapBytes());
+        if (journal != null && (records != reportedRecords || weight != reportedWeight)) {
+            journal.addPacked(records - reportedRecords, weight - reportedWeight);
+            reportedRecords = records;
+            reportedWeight = weight;
+        }
     }
 
     /** How many records there are. */
@@ -211,6 +239,7 @@ public final class RecordSet {
         } else {
             assert owner == null && received.getNumber() > table.lastNumber();
             new NumberRuns(received.getBacklogList()).forEach(number -> table.add(RecordRef.absent(number)));
+            report();
         }
     }
 
@@ -228,6 +257,7 @@ public final class RecordSet {
             return;
         }
         table.replace(evicted(write(number, content)));
+        report();
         if (absent != null) {
             absent.filled(number);
         }
@@ -249,6 +279,8 @@ public final class RecordSet {
         earlierLosses = old.journal == null ? earlierLosses : old.earlierLosses;
         long known = Math.min(upTo, old.lastNumber());
         BacklogRange taken = table.inherit(old.table, upTo);
+        report();
+        old.report();
         // a primary drops the oldest entries
         droppedEarlier = first(RecordKind.ABSENT, MAX_LISTED).stream()
                 .mapToLong(RecordRef::number)
@@ -299,6 +331,7 @@ public final class RecordSet {
         }
         RecordRef written = write(number, content);
         table.add(staysInMemory ? written : evicted(written));
+        report();
     }
 
     private RecordRef evicted(RecordRef written) {
@@ -332,6 +365,7 @@ public final class RecordSet {
     /** Removes a record; false if it does not exist. */
     public boolean remove(long number) {
         RecordRef removed = table.remove(number);
+        report();
         if (removed != null && absent != null) {
             absent.removed(number);
         }
@@ -346,13 +380,14 @@ public final class RecordSet {
 
     /** Removes the set from the journal. */
     public void clear() {
-        disown();
-        table.forEach(record -> remove(record.number()));
+        clear(Integer.MAX_VALUE);
     }
 
     /** Removes the mark and at most so many records; returns whether any are left. */
     public boolean clear(int max) {
         disown();
+        table.removeAbsentChunks();
+        report();
         RecordRef next = table.ceiling(1);
         for (int i = 0; i < max && next != null; i++) {
             remove(next.number());
@@ -387,6 +422,7 @@ public final class RecordSet {
         RecordRef record = table.get(number);
         if (record != null) {
             table.replace(record.withContent(content));
+            report();
         }
         return record != null;
     }
@@ -398,6 +434,7 @@ public final class RecordSet {
         boolean isStored = record != null && record.location() != 0 && journal.mayEvict();
         if (isStored) {
             table.replace(record.withContent(null));
+            report();
         }
         return isStored;
     }
@@ -412,6 +449,7 @@ public final class RecordSet {
                 table.replace(record.withContent(new RawRecord(UnsafeByteOperations.unsafeWrap(entry.bytes()))));
             }
         });
+        report();
     }
 
     // ---- another journal replaces the current one
@@ -455,6 +493,7 @@ public final class RecordSet {
             owner = owner != null && owner.session() != 0 ? null : owner;
             table.forEach(this::forgetLocation);
             table.forEachLoaded(record -> table.replace(write(record.number(), record.content())));
+            report();
             if (owner != null) {
                 writeMark();
             }

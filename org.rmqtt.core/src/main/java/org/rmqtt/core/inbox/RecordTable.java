@@ -1,177 +1,106 @@
 package org.rmqtt.core.inbox;
 
+import static org.rmqtt.core.inbox.RecordChunk.MAX_ROWS;
+
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import org.rmqtt.api.journal.JournalRecord;
-import org.rmqtt.core.journal.Payload;
 
 /**
- * The records of one inbox, sorted by number: 13 bytes for each record that is only in the journal. It grows in chunks, because
- * copying an array of millions would pause all clients of a loop. Not thread-safe.
+ * The records of one inbox, sorted by number. One that is only in the journal takes half a byte if the inbox is written at a steady
+ * share of the journal, and two or three bytes among thousands of others. Not thread-safe.
  */
 final class RecordTable {
     /** No record has this number. */
     static final long NONE = Long.MAX_VALUE;
 
-    private static final RecordKind[] KINDS = RecordKind.values();
-    private static final int MIN_CAPACITY = 2;
-    private static final int MAX_CAPACITY = 4096;
     private static final int SHRINKS_ABOVE = 16;
-    private static final long REMOVED = -1;
 
-    /** No chunk is empty, and none ends with a removed record. */
-    private final List<Chunk> chunks = new ArrayList<>(1);
+    /** No chunk is empty. */
+    private final List<RecordChunk> chunks = new ArrayList<>(1);
+
+    /** The chunk that was used last; most accesses are sequential. */
+    private int recentChunk;
 
     private int size;
+    private int absent;
 
-    private static final class Chunk {
-        final long base;
-        int[] offsets = new int[MIN_CAPACITY];
-        long[] locations = new long[MIN_CAPACITY];
-        byte[] kinds = new byte[MIN_CAPACITY];
+    /** No lower number is absent. */
+    private long absentFrom = NONE;
 
-        // null while no record needs them
-        JournalRecord[] contents;
-        Payload[] payloads;
-
-        int end;
-        int live;
-        int inMemory;
-        int absent;
-
-        Chunk(long base) {
-            this.base = base;
-        }
-
-        /** The first index whose number is not less than this one. */
-        int ceiling(long number) {
-            long offset = Math.max(0, number - base);
-            if (offset > offsets[end - 1]) {
-                return end;
-            }
-            long guess = offset - offsets[0];
-            if (guess >= 0 && guess < end && offsets[(int) guess] == offset) {
-                return (int) guess;
-            }
-            int found = Arrays.binarySearch(offsets, 0, end, (int) offset);
-            return found < 0 ? -found - 1 : found;
-        }
-
-        RecordRef get(int i) {
-            return new RecordRef(
-                    base + offsets[i],
-                    locations[i],
-                    payloads == null ? null : payloads[i],
-                    contents == null ? null : contents[i],
-                    kind(i));
-        }
-
-        long number(int i) {
-            return base + offsets[i];
-        }
-
-        RecordKind kind(int i) {
-            return KINDS[kinds[i]];
-        }
-
-        void set(int i, RecordRef record) {
-            set(i, record.location(), record.payload(), record.content(), record.kind());
-        }
-
-        void clear(int i) {
-            set(i, REMOVED, null, null, RecordKind.OTHER);
-            live--;
-        }
-
-        /** Lets the chunk end with a live record. */
-        void trim() {
-            while (end > 0 && locations[end - 1] == REMOVED) {
-                end--;
-            }
-        }
-
-        private void set(int i, long location, Payload payload, JournalRecord content, RecordKind kind) {
-            locations[i] = location;
-            absent += (kind == RecordKind.ABSENT ? 1 : 0) - (kind(i) == RecordKind.ABSENT ? 1 : 0);
-            kinds[i] = (byte) kind.ordinal();
-            if (payload != null || payloads != null) {
-                payloads = payloads == null ? new Payload[offsets.length] : payloads;
-                payloads[i] = payload;
-            }
-            if (content != null || contents != null) {
-                contents = contents == null ? new JournalRecord[offsets.length] : contents;
-                inMemory += (content == null ? 0 : 1) - (contents[i] == null ? 0 : 1);
-                contents[i] = content;
-                contents = inMemory == 0 && end == MAX_CAPACITY ? null : contents;
-            }
-        }
-
-        /** Closes the gaps, and leaves as much free space as there are records. */
-        void repack() {
-            int capacity = Math.min(MAX_CAPACITY, Math.max(MIN_CAPACITY, 2 * live));
-            int[] newOffsets = new int[capacity];
-            long[] newLocations = new long[capacity];
-            byte[] newKinds = new byte[capacity];
-            JournalRecord[] newContents = inMemory == 0 ? null : new JournalRecord[capacity];
-            Payload[] newPayloads = payloads == null ? null : new Payload[capacity];
-            int to = 0;
-            for (int i = 0; i < end; i++) {
-                if (locations[i] != REMOVED) {
-                    newOffsets[to] = offsets[i];
-                    newLocations[to] = locations[i];
-                    newKinds[to] = kinds[i];
-                    if (newContents != null) {
-                        newContents[to] = contents[i];
-                    }
-                    if (newPayloads != null) {
-                        newPayloads[to] = payloads[i];
-                    }
-                    to++;
-                }
-            }
-            offsets = newOffsets;
-            locations = newLocations;
-            kinds = newKinds;
-            contents = newContents;
-            payloads = newPayloads;
-            end = to;
-        }
-    }
+    private long heapBytes;
 
     int size() {
         return size;
     }
 
+    /** How many records are of the kind {@link RecordKind#ABSENT}. */
+    int absent() {
+        return absent;
+    }
+
+    /** The heap of the table, without the records that are in memory. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Subtracts a chunk from the totals before it changes (-1), or adds it afterwards (1). */
+    private void count(RecordChunk chunk, int sign) {
+        size += sign * chunk.live();
+        absent += sign * chunk.absent();
+        heapBytes += (long) sign * chunk.heapBytes();
+    }
+
     /** The highest number; 0 if there is no record. */
     long lastNumber() {
-        Chunk last = chunks.isEmpty() ? null : chunks.get(chunks.size() - 1);
-        return last == null ? 0 : last.base + last.offsets[last.end - 1];
+        return chunks.isEmpty() ? 0 : chunks.getLast().lastNumber();
     }
 
     /** Adds a record with a number above {@link #lastNumber}. */
     void add(RecordRef record) {
-        Chunk last = chunks.isEmpty() ? null : chunks.get(chunks.size() - 1);
-        boolean isFull = last != null && last.end == last.offsets.length;
-        if (last == null
-                || record.number() - last.base > Integer.MAX_VALUE
-                || last.end == MAX_CAPACITY && last.live > MAX_CAPACITY / 2) {
-            last = new Chunk(record.number());
-            chunks.add(last);
-        } else if (isFull) {
-            last.repack();
+        RecordChunk last = chunks.isEmpty() ? null : chunks.getLast();
+        if (last != null) {
+            count(last, -1);
         }
-        last.offsets[last.end++] = (int) (record.number() - last.base);
-        last.set(last.end - 1, record);
-        last.live++;
-        size++;
+
+        if (last == null || endsBefore(last, record.number())) {
+            if (last != null) {
+                last.seal();
+                count(last, 1);
+            }
+            last = new RecordChunk(record.number());
+            chunks.add(last);
+        } else if (last.rows() == MAX_ROWS) {
+            last = last.repacked();
+            chunks.set(chunks.size() - 1, last);
+        }
+
+        last.add(record);
+        count(last, 1);
+        noteAbsent(record);
+    }
+
+    /** Dense chunks end at the same numbers in every table, so that {@link #inherit} can move them whole. */
+    private static boolean endsBefore(RecordChunk chunk, long number) {
+        return (chunk.rows() == MAX_ROWS && chunk.live() > MAX_ROWS / 2)
+                || (number - chunk.base < 2L * chunk.live() && number / MAX_ROWS != chunk.lastNumber() / MAX_ROWS);
+    }
+
+    private void noteAbsent(RecordRef record) {
+        if (record.kind() == RecordKind.ABSENT) {
+            absentFrom = Math.min(absentFrom, record.number());
+        }
     }
 
     /** The last chunk whose base is not above a number, or else the first one. */
     private int chunkOf(long number) {
         int low = 0;
         int high = chunks.size() - 1;
+        int recent = recentChunk;
+        if (recent < high && chunks.get(recent).base <= number && number < chunks.get(recent + 1).base) {
+            return recent;
+        }
+
         while (low < high) {
             int middle = (low + high + 1) >>> 1;
             if (chunks.get(middle).base <= number) {
@@ -180,16 +109,17 @@ final class RecordTable {
                 high = middle - 1;
             }
         }
+        recentChunk = low;
         return low;
     }
 
     /** The first record whose number is not less than this one, or null. */
     RecordRef ceiling(long number) {
         for (int c = chunkOf(number); c < chunks.size(); c++) {
-            Chunk chunk = chunks.get(c);
-            for (int i = chunk.ceiling(number); i < chunk.end; i++) {
-                if (chunk.locations[i] != REMOVED) {
-                    return chunk.get(i);
+            RecordChunk chunk = chunks.get(c);
+            for (int row = chunk.ceiling(number); row < chunk.rows(); row++) {
+                if (chunk.isLive(row)) {
+                    return chunk.get(row);
                 }
             }
         }
@@ -198,56 +128,72 @@ final class RecordTable {
 
     /** The record with a number, or null. */
     RecordRef get(long number) {
-        Chunk chunk = chunks.isEmpty() ? null : chunks.get(chunkOf(number));
-        int i = indexIn(chunk, number);
-        return i < 0 ? null : chunk.get(i);
-    }
-
-    private static int indexIn(Chunk chunk, long number) {
-        int i = chunk == null ? -1 : chunk.ceiling(number);
-        return i >= 0 && i < chunk.end && chunk.base + chunk.offsets[i] == number && chunk.locations[i] != REMOVED
-                ? i
-                : -1;
+        RecordChunk chunk = chunks.isEmpty() ? null : chunks.get(chunkOf(number));
+        int row = chunk == null ? -1 : chunk.rowOf(number);
+        return row < 0 ? null : chunk.get(row);
     }
 
     /** Replaces a record that exists. */
     void replace(RecordRef record) {
-        Chunk chunk = chunks.get(chunkOf(record.number()));
-        chunk.set(indexIn(chunk, record.number()), record);
+        RecordChunk chunk = chunks.get(chunkOf(record.number()));
+        count(chunk, -1);
+        chunk.set(chunk.rowOf(record.number()), record);
+        count(chunk, 1);
+        noteAbsent(record);
     }
 
     /** Removes and returns a record; null if it does not exist. */
     RecordRef remove(long number) {
         int c = chunkOf(number);
-        Chunk chunk = chunks.isEmpty() ? null : chunks.get(c);
-        int i = indexIn(chunk, number);
-        if (i < 0) {
+        RecordChunk chunk = chunks.isEmpty() ? null : chunks.get(c);
+        int row = chunk == null ? -1 : chunk.rowOf(number);
+        if (row < 0) {
             return null;
         }
-        RecordRef removed = chunk.get(i);
-        chunk.clear(i);
-        size--;
-        if (chunk.live == 0) {
+
+        RecordRef removed = chunk.get(row);
+        count(chunk, -1);
+        chunk.remove(row);
+        if (chunk.live() == 0) {
             chunks.remove(c);
             return removed;
         }
-        // the next primary continues after the last live record, and may reuse the numbers of removed ones
-        chunk.trim();
-        if (chunk.offsets.length > SHRINKS_ABOVE && chunk.live < chunk.offsets.length / 4) {
-            chunk.repack();
+
+        if (chunk.rows() > SHRINKS_ABOVE && chunk.live() < chunk.rows() / 4) {
+            chunk = chunk.repacked();
+            chunks.set(c, chunk);
         }
+        count(chunk, 1);
         return removed;
     }
 
-    /** The lowest number from this one on whose record is of a kind other than {@link RecordKind#OTHER}, or {@link #NONE}. */
+    /** Removes the absent entries that fill whole chunks, which are most of them. */
+    void removeAbsentChunks() {
+        if (absent > 0) {
+            chunks.stream().filter(RecordTable::isAbsent).forEach(chunk -> count(chunk, -1));
+            chunks.removeIf(RecordTable::isAbsent);
+        }
+    }
+
+    private static boolean isAbsent(RecordChunk chunk) {
+        return chunk.absent() == chunk.live();
+    }
+
+    /** The lowest number from this one on whose record is of a kind, or {@link #NONE}. */
     long next(RecordKind kind, long number) {
-        byte wanted = (byte) kind.ordinal();
+        if (kind != RecordKind.ABSENT || number > absentFrom) {
+            return find(kind, number);
+        }
+        absentFrom = absent == 0 ? NONE : find(kind, absentFrom);
+        return absentFrom;
+    }
+
+    private long find(RecordKind kind, long number) {
         for (int c = chunkOf(number); c < chunks.size(); c++) {
-            Chunk chunk = chunks.get(c);
-            boolean isSkipped = kind == RecordKind.ABSENT ? chunk.absent == 0 : chunk.absent == chunk.live;
-            for (int i = isSkipped ? chunk.end : chunk.ceiling(number); i < chunk.end; i++) {
-                if (chunk.kinds[i] == wanted) {
-                    return chunk.number(i);
+            RecordChunk chunk = chunks.get(c);
+            for (int row = chunk.mayHave(kind) ? chunk.ceiling(number) : MAX_ROWS; row < chunk.rows(); row++) {
+                if (chunk.isOfKind(row, kind)) {
+                    return chunk.number(row);
                 }
             }
         }
@@ -257,17 +203,28 @@ final class RecordTable {
     /** Adds the numbers of at most so many absent entries between two numbers; returns how many. */
     int collect(long first, long last, int max, NumberRuns into) {
         int count = 0;
-        for (int c = chunkOf(first); c < chunks.size(); c++) {
-            Chunk chunk = chunks.get(c);
-            for (int i = chunk.ceiling(first); i < chunk.end; i++) {
-                if (count == max || chunk.number(i) > last) {
-                    return count;
-                }
-                if (chunk.kind(i) == RecordKind.ABSENT) {
-                    into.add(chunk.number(i));
+        for (int c = chunkOf(first); c < chunks.size() && count < max && chunks.get(c).base <= last; c++) {
+            RecordChunk chunk = chunks.get(c);
+            if (isAbsent(chunk) && chunk.isDense()) {
+                count += addRange(chunk, first, last, max - count, into);
+                continue;
+            }
+            for (int row = chunk.ceiling(first); row < chunk.rows() && count < max; row++) {
+                if (chunk.isOfKind(row, RecordKind.ABSENT) && chunk.number(row) <= last) {
+                    into.add(chunk.number(row), 1);
                     count++;
                 }
             }
+        }
+        return count;
+    }
+
+    /** Adds at most so many numbers of a dense chunk between two numbers; returns how many. */
+    private static int addRange(RecordChunk chunk, long first, long last, int max, NumberRuns into) {
+        long from = Math.max(first, chunk.firstNumber());
+        int count = Math.clamp(Math.min(last, chunk.lastNumber()) - from + 1, 0, max);
+        if (count > 0) {
+            into.add(from, count);
         }
         return count;
     }
@@ -276,53 +233,78 @@ final class RecordTable {
     NumberRuns covered(long first, BacklogRange range, int max) {
         NumberRuns runs = new NumberRuns();
         int count = 0;
-        for (int c = chunkOf(first); c < chunks.size(); c++) {
-            Chunk chunk = chunks.get(c);
-            for (int i = chunk.ceiling(first); i < chunk.end; i++) {
-                if (chunk.locations[i] == REMOVED) {
+        for (int c = chunkOf(first); c < chunks.size() && count < max; c++) {
+            RecordChunk chunk = chunks.get(c);
+            if (chunk.isDense() && isCovered(chunk, range)) {
+                count += addRange(chunk, first, NONE, max - count, runs);
+                continue;
+            }
+            for (int row = chunk.ceiling(first); row < chunk.rows(); row++) {
+                if (!chunk.isLive(row)) {
                     continue;
                 }
-                if (count++ == max || !range.covers(chunk.number(i), chunk.kind(i))) {
+                if (count++ == max || !range.covers(chunk.number(row), chunk.kind(row))) {
                     return runs;
                 }
-                runs.add(chunk.number(i));
+                runs.add(chunk.number(row), 1);
             }
         }
         return runs;
+    }
+
+    private static boolean isCovered(RecordChunk chunk, BacklogRange range) {
+        return isAbsent(chunk)
+                || (chunk.available() == chunk.live()
+                        && range.covers(chunk.firstNumber(), RecordKind.ENTRY)
+                        && range.covers(chunk.lastNumber(), RecordKind.ENTRY));
     }
 
     /** Moves the entries that are absent here out of another table, up to a number; returns their range. */
     BacklogRange inherit(RecordTable old, long upTo) {
         long first = NONE;
         long last = 0;
-        int c = 0;
-        int j = 0;
-        for (Chunk chunk : chunks) {
-            for (int i = 0; i < chunk.end && chunk.absent > 0 && chunk.number(i) <= upTo; i++) {
-                long number = chunk.number(i);
-                while (c < old.chunks.size() && old.chunks.get(c).number(j) < number) {
-                    if (++j == old.chunks.get(c).end) {
-                        c++;
-                        j = 0;
-                    }
-                }
-                Chunk from = c < old.chunks.size() ? old.chunks.get(c) : null;
-                if (from == null || chunk.kind(i) != RecordKind.ABSENT || from.number(j) != number) {
-                    continue;
-                }
-                RecordRef record = from.get(j);
-                if (record.isAvailableEntry()) {
-                    chunk.set(i, record);
-                    from.clear(j);
-                    old.size--;
-                    first = Math.min(first, number);
-                    last = number;
+        // backwards, because removing the last chunks of the other table moves no others
+        for (int c = chunks.size() - 1; c >= 0; c--) {
+            RecordChunk chunk = chunks.get(c);
+            RecordRef candidate = chunk.absent() == 0 ? null : old.ceiling(chunk.firstNumber());
+            if (candidate == null || candidate.number() > Math.min(upTo, chunk.lastNumber())) {
+                continue;
+            }
+            if (chunk.lastNumber() <= upTo && inheritChunk(c, old)) {
+                first = chunk.firstNumber();
+                last = Math.max(last, chunk.lastNumber());
+                continue;
+            }
+
+            for (int row = chunk.rows() - 1; row >= 0; row--) {
+                long number = chunk.number(row);
+                RecordRef record = number <= upTo && chunk.isOfKind(row, RecordKind.ABSENT) ? old.get(number) : null;
+                if (record != null && record.isAvailableEntry()) {
+                    replace(old.remove(number));
+                    first = number;
+                    last = Math.max(last, number);
                 }
             }
         }
-        old.chunks.removeIf(chunk -> chunk.live == 0);
-        old.chunks.forEach(Chunk::trim);
         return new BacklogRange(first, last);
+    }
+
+    /** Replaces a chunk of absent entries by one of another table that has exactly these; false if there is none. */
+    private boolean inheritChunk(int c, RecordTable old) {
+        RecordChunk chunk = chunks.get(c);
+        int index = old.chunkOf(chunk.firstNumber());
+        RecordChunk from = old.chunks.get(index);
+        if (!isAbsent(chunk)
+                || from.available() < from.live()
+                || (c > 0 && from.base <= chunks.get(c - 1).lastNumber())
+                || !from.hasSameNumbers(chunk)) {
+            return false;
+        }
+
+        old.count(old.chunks.remove(index), -1);
+        count(chunks.set(c, from), -1);
+        count(from, 1);
+        return true;
     }
 
     /** A table with the records of both; of two with one number, it has the one of this table. */
@@ -330,6 +312,7 @@ final class RecordTable {
         if (other.size == 0) {
             return this;
         }
+
         RecordTable both = new RecordTable();
         RecordRef mine = ceiling(1);
         RecordRef theirs = other.ceiling(1);
@@ -345,10 +328,10 @@ final class RecordTable {
     /** Visits the records that are in memory, in order; the visitor may replace and remove them. */
     void forEachLoaded(Consumer<RecordRef> visitor) {
         List<RecordRef> loaded = new ArrayList<>();
-        for (Chunk chunk : chunks) {
-            for (int i = 0; i < chunk.end && chunk.inMemory > 0; i++) {
-                if (chunk.contents[i] != null) {
-                    loaded.add(chunk.get(i));
+        for (RecordChunk chunk : chunks) {
+            for (int row = 0; row < chunk.rows() && chunk.inMemory() > 0; row++) {
+                if (chunk.content(row) != null) {
+                    loaded.add(chunk.get(row));
                 }
             }
         }

@@ -2,6 +2,7 @@ package org.rmqtt.core.inbox;
 
 import com.google.protobuf.ByteString;
 import java.util.BitSet;
+import java.util.function.LongConsumer;
 import org.rmqtt.core.delivery.MessageNumbers;
 
 /**
@@ -53,6 +54,15 @@ final class SequenceWindow {
         }
         if (newest - number < SPAN) {
             had.set(place(number));
+        }
+    }
+
+    /** Visits the accepted numbers of the window in ascending order. */
+    void forEach(LongConsumer visitor) {
+        for (int age = SPAN - 1; age >= 0; age--) {
+            if (had.get(place(newest - age))) {
+                visitor.accept(newest - age);
+            }
         }
     }
 

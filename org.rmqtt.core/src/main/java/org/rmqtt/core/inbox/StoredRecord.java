@@ -58,10 +58,10 @@ public record StoredRecord(long number, ByteString bytes, Message payload, boole
         }
     }
 
-    /** About how many bytes it has, with its message. */
+    /** About how many bytes it has, with its message. A listing also counts its entries, which bounds the work that it causes in one turn. */
     public int size() {
         if (backlog != null) {
-            return Integer.BYTES * backlog.encoded().size();
+            return Integer.BYTES * backlog.encoded().size() + (int) (backlog.count() / 2);
         }
         return bytes.size() + (payload == null ? 0 : Weight.of(payload));
     }

@@ -11,6 +11,7 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.journal.SummaryVisitor;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.limits.memory.StateWeight;
 
 /**
  * One storage, from its recovery until another one replaces it, across restarts of its plug-in. Record numbers are valid only in their
@@ -20,6 +21,8 @@ public final class JournalAttachment implements Journal {
     private final JournalSwitch journal;
     private final PayloadStore payloads;
     private final LongAdder records = new LongAdder();
+    private final LongAdder packedRecords = new LongAdder();
+    private final LongAdder packedWeight = new LongAdder();
     private final AtomicLong incompleteReplicas = new AtomicLong();
 
     private volatile boolean hasChanged;
@@ -129,6 +132,19 @@ public final class JournalAttachment implements Journal {
     /** How many records are live. */
     public long records() {
         return Math.max(0, records.sum());
+    }
+
+    /** Counts records that an inbox indexes in packed form, and the weight of that index; negative numbers remove them. */
+    public void addPacked(long count, long weight) {
+        packedRecords.add(count);
+        packedWeight.add(weight);
+    }
+
+    /** The client state that the indexes of all records are charged. */
+    public long indexWeight(boolean isReplicated) {
+        long others = Math.max(0, records() - packedRecords.sum() - payloads.size());
+        long weight = others * StateWeight.JOURNAL_RECORD + packedWeight.sum() + payloads.weight();
+        return StateWeight.index(weight, isReplicated) + indexBytes();
     }
 
     @Override

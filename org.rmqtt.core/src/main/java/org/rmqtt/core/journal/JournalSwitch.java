@@ -100,7 +100,7 @@ public final class JournalSwitch implements Journal {
      * @param endsWithMarker whether its newest record is one that {@link #suspend} was given
      * @return false if it has something else
      */
-    public boolean resume(Journal offered, long[] numbers, boolean endsWithMarker) {
+    public boolean resume(Journal offered, LongList numbers, boolean endsWithMarker) {
         Position left = persisted;
         JournalBuffer buffer = buffer();
         if (left == null || !(offered instanceof ResumableJournal journal)) {
@@ -108,13 +108,13 @@ public final class JournalSwitch implements Journal {
         }
         Position found = journal.recoveredPosition();
         boolean isComplete = left.number() >= marker
-                ? endsWithMarker && numbers[numbers.length - 1] == marker
+                ? endsWithMarker && numbers.get(numbers.size() - 1) == marker
                 : found.storage().equals(left.storage()) && found.number() >= left.number() && found.number() <= marker;
         if (!isComplete || journal.losses() != buffer.losses() || buffer.lastNumber() - marker > MAX_REPLAYED_NUMBERS) {
             return false;
         }
-        long[] unconfirmed =
-                Arrays.stream(numbers).filter(number -> number > left.number()).toArray();
+        long[] unconfirmed = numbers.stream(numbers.ceiling(left.number() + 1), numbers.size())
+                .toArray();
         buffer.drop(marker);
         List<Read> interrupted = new ArrayList<>();
         journal.atOnce(() -> exclusively(() -> {

@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.api.journal.SummaryVisitor;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.RecordSummary;
 import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.LongList;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.wire.KeptProto;
@@ -69,7 +69,7 @@ public final class JournalBinding {
             if (left == null) {
                 new JournalScan(env, parts, journal).recoverAll(storeSize);
                 long recovered = journal.records();
-                install(journal, new long[0]);
+                install(journal, new LongList());
                 LOG.info("Recovered {} journal records", recovered);
             } else {
                 reopen(offered, journal);
@@ -81,7 +81,7 @@ public final class JournalBinding {
 
     /** The heap may have no room for a second copy of the state, so only the numbers of the records are collected at first. */
     private final class Survey implements SummaryVisitor {
-        final LongStream.Builder numbers = LongStream.builder();
+        final LongList numbers = new LongList();
         boolean isOwn;
         boolean endsWithMarker;
 
@@ -112,16 +112,16 @@ public final class JournalBinding {
     private void reopen(Journal offered, JournalAttachment journal) throws IOException {
         Survey survey = new Survey();
         journal.recover(survey);
-        long[] numbers = survey.numbers.build().toArray();
+        LongList numbers = survey.numbers;
         if (current.backend().resume(offered, numbers, survey.endsWithMarker)) {
             current.setMayEvict(true);
             parts.forEach(PersistentPart::resume);
-            LOG.info("Resumed the journal with {} records", numbers.length);
+            LOG.info("Resumed the journal with {} records", numbers.size());
         } else {
             checkReplacement(offered, survey.isOwn);
-            new JournalScan(env, parts, journal).read(survey.isOwn ? new long[0] : numbers);
-            install(journal, survey.isOwn ? numbers : new long[0]);
-            LOG.info("Wrote the state from memory to the journal, which had {} records", numbers.length);
+            new JournalScan(env, parts, journal).read(survey.isOwn ? new LongList() : numbers);
+            install(journal, survey.isOwn ? numbers : new LongList());
+            LOG.info("Wrote the state from memory to the journal, which had {} records", numbers.size());
         }
         CompletableFuture<Void> persisted = new CompletableFuture<>();
         current.whenKept(() -> persisted.complete(null));
@@ -149,10 +149,10 @@ public final class JournalBinding {
     }
 
     /** Makes a scanned journal the current one. A crash leaves its previous content, or the whole new one. */
-    private void install(JournalAttachment journal, long[] outdated) {
+    private void install(JournalAttachment journal, LongList outdated) {
         JournalAttachment previous = current;
         Runnable restore = () -> {
-            Arrays.stream(outdated).forEach(journal::drop);
+            outdated.stream().forEach(journal::drop);
             parts.forEach(PersistentPart::beforeRestore);
             parts.forEach(part -> part.restore(journal));
         };
@@ -202,7 +202,7 @@ public final class JournalBinding {
         if (current == null && !isMemoryOnly && parts.stream().anyMatch(PersistentPart::hasClients)) {
             JournalAttachment absent = new JournalAttachment(env, null);
             parts.forEach(part -> part.beginScan(absent));
-            install(absent, new long[0]);
+            install(absent, new LongList());
             parts.forEach(part -> part.suspend(false));
         }
         if (current != null

@@ -2,7 +2,6 @@ package org.rmqtt.core.recovery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +13,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.RecordSummary;
 import org.rmqtt.core.inbox.ScannedRecord;
 import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.LongList;
 import org.rmqtt.core.limits.memory.StoreSize;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
@@ -107,11 +107,12 @@ final class JournalScan {
     }
 
     /** Reads records of a journal that is open. */
-    void read(long[] numbers) {
-        for (int from = 0; from < numbers.length; from += READ_RECORDS) {
+    void read(LongList numbers) {
+        for (int from = 0; from < numbers.size(); from += READ_RECORDS) {
             CompletableFuture<Void> read = new CompletableFuture<>();
             journal.read(
-                    Arrays.copyOfRange(numbers, from, Math.min(numbers.length, from + READ_RECORDS)),
+                    numbers.stream(from, Math.min(numbers.size(), from + READ_RECORDS))
+                            .toArray(),
                     (number, bytes) -> {
                         try {
                             KeptProto record = parse(number, bytes);

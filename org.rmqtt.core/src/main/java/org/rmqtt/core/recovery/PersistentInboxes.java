@@ -17,6 +17,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.InboxScan;
+import org.rmqtt.core.inbox.LoopInboxes;
 import org.rmqtt.core.inbox.MemoryQuota;
 import org.rmqtt.core.inbox.RecordSummary;
 import org.rmqtt.core.inbox.ScannedRecord;
@@ -85,7 +86,11 @@ public final class PersistentInboxes implements PersistentPart {
 
     /** The bytes that recovery may load of queued messages, and again of those that may have been in flight. */
     private long allowance() {
-        return delivery.on(loops.get(0)).memory().budget().limit() / 4;
+        return budget() / 4;
+    }
+
+    private long budget() {
+        return delivery.on(loops.get(0)).memory().budget().limit();
     }
 
     @Override
@@ -95,7 +100,8 @@ public final class PersistentInboxes implements PersistentPart {
         boolean isOnDisk = journal.backend().timed() != null;
         long quota = isOnDisk ? Math.min(allowance(), env.batchLimit(PRELOAD_BYTES)) : allowance();
         long staging = Math.min((allowance() - quota) / 2, env.batchLimit(STAGING_BYTES));
-        scan = new InboxScan(node, journal, new MemoryQuota(quota), (int) staging);
+        long windows = budget() / LoopInboxes.FILTER_PARTS * loops.size();
+        scan = new InboxScan(node, journal, new MemoryQuota(quota, windows), (int) staging);
     }
 
     @Override

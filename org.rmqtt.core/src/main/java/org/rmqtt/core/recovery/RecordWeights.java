@@ -10,11 +10,14 @@ final class RecordWeights {
     /** The index entry of a retained message, or the timer of a delayed one. */
     private static final int MESSAGE_ENTRY = 400;
 
+    /** A record of an inbox or a shared payload, if many queues are interleaved. */
+    private static final int PACKED_RECORD = 12;
+
     private RecordWeights() {}
 
     /** The same as {@link #add} for a record of an inbox. */
     static boolean addOfInbox(StoreSize.Scan size) {
-        return size.add(StateWeight.JOURNAL_RECORD, 0);
+        return size.add(PACKED_RECORD, 0);
     }
 
     /** Adds a record to the size of its journal; false if the heap is exhausted. */
@@ -32,7 +35,7 @@ final class RecordWeights {
             case SUBSCRIPTION ->
                 state += StateWeight.newSubscription(
                         record.getSubscription().getFilter().getText());
-            case MESSAGE -> state += StateWeight.SHARED_PAYLOAD;
+            case MESSAGE, COPY -> state = PACKED_RECORD;
             case WILL, DELAYED -> pinned = (long) MESSAGE_ENTRY + record.getSerializedSize();
             case RETAINED, TOMBSTONE -> pinned = MESSAGE_ENTRY;
             default -> {

@@ -609,7 +609,7 @@ final class ClientQueue implements Iterable<Queued> {
         if (left.reading != null) {
             left.reading.heir = entries -> entries.forEach(InboxEntry::settle);
         }
-        left.shelf.drop(left.shelf.size() - toRead);
+        left.shelf.discard(toRead > 0);
         outbound.session().context().clientEvents().droppedUnread(outbound.session(), DropReason.SESSION_ENDED, count);
         if (toRead == 0) {
             done.run();

@@ -2,6 +2,7 @@ package org.rmqtt.core.session;
 
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.SpaceView.Store;
+import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.capacity.StoreUsage;
@@ -16,6 +17,9 @@ import org.rmqtt.state.InboxPlace;
 public final class SessionSpace {
     /** A record's header, origin and checksum. */
     private static final int RECORD_BYTES = 80;
+
+    /** The journal's own index has about 25 bytes for each 4 KB. */
+    private static final int JOURNAL_BYTES_PER_INDEX_BYTE = 160;
 
     /** Each session of a large account may have so many, because a device with Clean Start subscribes again after each CONNECT. */
     private static final int GUARANTEED_SUBSCRIPTIONS = 10;
@@ -43,10 +47,11 @@ public final class SessionSpace {
 
     /** The size of their index, which is client state. */
     public static long indexBytes(Session session) {
-        return journal(session).current() == null
+        InboxLog log = session.inbox().log();
+        return log == null || journal(session).current() == null
                 ? 0
-                : storedMessages(session)
-                        * (session.isReplicated() ? StateWeight.REPLICATED_RECORD : StateWeight.JOURNAL_RECORD);
+                : StateWeight.index(log.records().indexWeight(), session.isReplicated())
+                        + journalBytes(session) / JOURNAL_BYTES_PER_INDEX_BYTE;
     }
 
     /** Its other client state. */

@@ -165,10 +165,11 @@ class StateLimitTest {
         }
         TestClient publisher = TestClient.cleanV5("publisher");
         node.connect(publisher);
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 900 && !node.broker.nodeDelivery().journal().isUnwritable(); i++) {
             publish(publisher, "t", "early" + i);
+            measureIndex();
         }
-        until("the index is full", node.broker.nodeDelivery().journal()::isUnwritable);
+        assertThat(node.broker.nodeDelivery().journal().isUnwritable()).isTrue();
         publish(publisher, "t", "refused");
         List<String> acknowledged = publisher.acknowledged();
         assertThat(acknowledged).doesNotContain("refused");

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptSentProto;
@@ -16,7 +18,7 @@ import org.rmqtt.wire.codec.WireEntries;
 
 class InboxScanTest {
     private static final int SETS = 3;
-    private static final int ENTRIES = 500;
+    private static final int ENTRIES = 1200;
     private static final int IN_FLIGHT = 2;
     /** Of the topic and payload of {@link TestInboxes#message}. */
     private static final int MESSAGE_BYTES = 11;
@@ -44,12 +46,35 @@ class InboxScanTest {
             RecoveredContent content = process.restore(inbox, set);
             assertThat(content.sent()).isEqualTo(IN_FLIGHT);
             assertThat(content.lastPacketId()).isEqualTo(ENTRIES);
-            assertThat(inbox.admit(TestInboxes.message(QoS.EXACTLY_ONCE, ENTRIES), null, false))
-                    .isFalse();
+            // the numbers of the older entries have left the index during the scan
+            assertThat(IntStream.rangeClosed(ENTRIES - SequenceWindow.SPAN + 1, ENTRIES))
+                    .noneMatch(i -> inbox.admit(TestInboxes.message(QoS.EXACTLY_ONCE, i), null, false));
             assertThat(packetIds(content))
                     .isEqualTo(IntStream.rangeClosed(1, ENTRIES).boxed().toList());
         }
         assertThat(process.disk.kept()).doesNotContainKey(useless);
+    }
+
+    @Test
+    void theRecordsOfALongQueueAreDroppedOverSeveralTurnsWhenItsSessionEnds() {
+        Inbox inbox = process.newInbox(1);
+        EvictedQueue queue = new EvictedQueue(inbox);
+        for (int i = 0; i < 10_000; i++) {
+            queue.addLast(TestInboxes.append(inbox.log()), false);
+        }
+        RecordSet records = inbox.log().records();
+
+        queue.discard(/* keepsNewest= */ true);
+        assertThat(queue.size()).isOne();
+        assertThat(records.size()).isBetween(5000, 9999);
+
+        while (!process.loop.isIdle(1)) {
+            process.loop.reach(1);
+            process.loop.runTasks();
+        }
+        assertThat(records.all()).extracting(RecordRef::number).containsExactly(10_000L);
+        queue.drop(1);
+        assertThat(process.node.current().indexWeight(false)).isEqualTo(StateWeight.JOURNAL_RECORD);
     }
 
     /** Returns the location of a record that repeats the number of another. */

@@ -38,6 +38,7 @@ class NumberQueueTest {
         }
         remove(expected.size());
         assertThat(queue.runs()).isZero();
+        assertThat(queue.heapBytes()).isZero();
     }
 
     @Test
@@ -63,6 +64,19 @@ class NumberQueueTest {
 
         assertThat(found).extracting(EvictedQueue.Slot::number).containsExactly(last + distance, last + 2L * distance);
         assertThat(inspected).hasValueLessThan(30);
+    }
+
+    /** A slow QoS 2 consumer writes records of its own between the entries. */
+    @Test
+    void numbersWithGapsTakeLessThanTwoBytesEach() {
+        Random random = new Random(1);
+        long number = 0;
+        for (int i = 0; i < 100_000; i++) {
+            number += 1 + random.nextInt(4);
+            queue.addLast(number, positionOf(i));
+        }
+
+        assertThat(queue.heapBytes()).isLessThan(2L * queue.size());
     }
 
     @Test

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.journal.PayloadStore;
 import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.wire.KeptProto;
@@ -28,7 +30,7 @@ class RecordTableTest {
         RecordRef record = new RecordRef(
                 number,
                 ++location,
-                random.nextInt(50) == 0 ? payloads.recovered(null, location) : null,
+                random.nextInt(50) == 0 ? new Payload(payloads, location - 1 - random.nextInt(9)) : null,
                 random.nextInt(50) == 0 ? RawRecord.of(KeptProto.newBuilder().setTaken(location)) : null,
                 RecordKind.values()[random.nextInt(RecordKind.values().length)]);
         expected.put(number, record);
@@ -44,6 +46,14 @@ class RecordTableTest {
         table.forEach(all::add);
         assertThat(all).isEqualTo(List.copyOf(expected.values()));
         assertThat(table.size()).isEqualTo(expected.size());
+        for (RecordKind kind : RecordKind.values()) {
+            assertThat(table.next(kind, 1))
+                    .isEqualTo(all.stream()
+                            .filter(record -> record.kind() == kind)
+                            .mapToLong(RecordRef::number)
+                            .findFirst()
+                            .orElse(RecordTable.NONE));
+        }
         assertThat(table.lastNumber()).isEqualTo(expected.isEmpty() ? 0 : expected.lastKey());
     }
 
@@ -86,6 +96,42 @@ class RecordTableTest {
         }
         table.forEach(record -> remove(record.number()));
         assertThat(table.size()).isZero();
+        assertThat(table.heapBytes()).isZero();
+    }
+
+    /** The gaps are the checkpoints of a primary. Chunks without one take the short cuts. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 700, 100_000})
+    void aBacklogIsListedAndInherited(int gapEvery) {
+        RecordTable old = new RecordTable();
+        for (long number = 3; number < 9000; number += random.nextInt(gapEvery) == 0 ? 2 : 1) {
+            RecordRef entry = new RecordRef(number, ++location, null, null, RecordKind.ENTRY);
+            old.add(entry);
+            if (number >= 600 && number <= 8500) {
+                expected.put(number, number > 7000 ? RecordRef.absent(number) : entry);
+            }
+        }
+        int oldSize = old.size();
+        long first = expected.firstKey();
+
+        old.covered(first, new BacklogRange(first, 8500), Integer.MAX_VALUE)
+                .forEach(number -> table.add(RecordRef.absent(number)));
+        assertThat(old.covered(first, new BacklogRange(first, 8500), 1000).count())
+                .isEqualTo(1000);
+        NumberRuns block = new NumberRuns();
+        assertThat(table.collect(1000, 8000, 1024, block)).isEqualTo(1024);
+        LongStream.Builder collected = LongStream.builder();
+        block.forEach(collected);
+        assertThat(collected.build().boxed().toList())
+                .isEqualTo(expected.tailMap(1000L).keySet().stream().limit(1024).toList());
+
+        assertThat(table.inherit(old, 7000)).isEqualTo(new BacklogRange(first, expected.floorKey(7000L)));
+
+        assertSameRecords();
+        assertThat(table.next(RecordKind.ABSENT, 1)).isEqualTo(expected.higherKey(7000L));
+        assertThat(table.absent()).isEqualTo(expected.tailMap(7001L).size());
+        assertThat(old.size()).isEqualTo(oldSize - expected.headMap(7001L).size());
+        assertThat(old.ceiling(600).number()).isGreaterThan(7000);
     }
 
     @Test

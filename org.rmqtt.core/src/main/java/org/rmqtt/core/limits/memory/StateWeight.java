@@ -19,11 +19,8 @@ public final class StateWeight {
     /** The subscriber lists of a filter that has more than one subscriber. */
     public static final int SUBSCRIBER_LISTS = withCopy(200);
 
-    /** A record of the journal: 13 to 17 bytes in the index of its inbox, and up to 23 more during recovery. */
+    /** A record of the journal, unless it is one of {@linkplain #packedRecords many in an inbox}. */
     public static final int JOURNAL_RECORD = 40;
-
-    /** The same in a Raft cluster, where a survivor of a failure takes on more replicas and indexes the numbers of their messages. */
-    public static final int REPLICATED_RECORD = 56;
 
     /** The Raft server with its cache of log segments. */
     public static final int RAFT_SERVER = 24 << 20;
@@ -33,9 +30,6 @@ public final class StateWeight {
      * the survivors of a failure take over.
      */
     public static final int REPLICATED_SESSION = 800;
-
-    /** The index entry of a message that is stored once for several sessions. */
-    public static final int SHARED_PAYLOAD = 180;
 
     private static final int CONNECTION = 1700;
 
@@ -61,6 +55,19 @@ public final class StateWeight {
 
     private static int withCopy(int bytes) {
         return bytes + bytes / 2;
+    }
+
+    /**
+     * The index of an inbox's records, by the measured size of its table. The session's queue and the scan of the next start have packed
+     * columns of their own, for which it is charged twice, and a byte for each record.
+     */
+    public static long packedRecords(int count, long tableBytes) {
+        return count + 2 * tableBytes;
+    }
+
+    /** What an index of this weight is charged. In a Raft cluster, a survivor of a failure takes on more replicas. */
+    public static long index(long weight, boolean isReplicated) {
+        return isReplicated ? weight + weight * 2 / 5 : weight;
     }
 
     /** What every node of a Raft cluster holds of a client, without its subscriptions. */
