@@ -11,6 +11,7 @@ import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
+import org.rmqtt.core.journal.LongList;
 import org.rmqtt.core.journal.Portion;
 import org.rmqtt.wire.CopyChangeProto;
 
@@ -24,6 +25,7 @@ final class Follower {
 
     private static final int FEW_RECORDS = 16;
     private static final int FEW_BYTES = 16 * 1024;
+    private static final int MAX_DROPS_PER_CHANGE = 16_384;
 
     final long node;
     final long incarnation;
@@ -47,19 +49,25 @@ final class Follower {
     private long nextNumber;
 
     private long sentPosition = -1;
-    private List<Long> dropped = new ArrayList<>(2);
+    /** The removed records that it has been sent; null if there are none. A purge may add millions while the node is unresponsive. */
+    private LongList dropped;
+
+    /** How many of these it has been told of. */
+    private int sentDrops;
 
     /** Records that were read from the journal, by number; a damaged one has no value. */
     private Map<Long, StoredRecord> read = Map.of();
 
     private boolean isReading;
     private final Portion portion;
+    private final int maxDrops;
 
     private Follower(long node, long incarnation, int begin, InboxLog log, boolean backfills, Environment env) {
         boolean hasBacklog = backfills && log.hasBacklog();
         this.backlog = hasBacklog && begin == ReplicaStore.ANEW ? log.backlog() : BacklogRange.NONE;
         this.presentBelow = hasBacklog ? 0 : RecordSet.NONE;
         this.portion = new Portion(env);
+        this.maxDrops = env.batchLimit(MAX_DROPS_PER_CHANGE);
         this.node = node;
         this.incarnation = incarnation;
         this.begin = begin;
@@ -84,6 +92,7 @@ final class Follower {
     /** A record has been removed from the log. */
     void dropped(long number) {
         if (number < nextNumber) {
+            dropped = dropped == null ? new LongList() : dropped;
             dropped.add(number);
         }
     }
@@ -93,7 +102,7 @@ final class Follower {
     }
 
     boolean hasUnsentDrops() {
-        return !dropped.isEmpty();
+        return dropped != null;
     }
 
     boolean hasNews(InboxLog log) {
@@ -148,15 +157,31 @@ final class Follower {
             }
             nextNumber = next.number() + 1;
         }
-        if (next != null) {
+        // no drops earlier: the record that replaces a dropped one may be among the last
+        if (next != null || !writeDrops(change)) {
             return MORE;
         }
-        // not earlier: the record that replaces a dropped one may be among the last
-        change.addAllDropped(dropped).setWhole(true);
-        dropped = new ArrayList<>(2);
+
+        change.setWhole(true);
         read = Map.of();
         sentPosition = replicas.log().position();
         return sentPosition;
+    }
+
+    /** False if more drops follow. */
+    private boolean writeDrops(CopyChangeProto.Builder change) {
+        if (dropped == null) {
+            return true;
+        }
+
+        for (int end = Math.min(dropped.size(), sentDrops + maxDrops); sentDrops < end; sentDrops++) {
+            change.addDropped(dropped.get(sentDrops));
+        }
+        if (sentDrops == dropped.size()) {
+            dropped = null;
+            sentDrops = 0;
+        }
+        return dropped == null;
     }
 
     private void read(ReplicaSet replicas) {

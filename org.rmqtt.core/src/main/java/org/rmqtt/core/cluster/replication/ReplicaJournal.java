@@ -22,6 +22,9 @@ public final class ReplicaJournal implements StoredReplicas {
     private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.copies.CopyJournal");
     private static final long READ_MILLIS = 20_000;
 
+    /** The objects around the bytes of a record in memory. */
+    private static final int RECORD_OVERHEAD_BYTES = 150;
+
     private final Environment env;
     private final ReplicaStore store;
     private final LongSupplier room;
@@ -91,31 +94,41 @@ public final class ReplicaJournal implements StoredReplicas {
         }
     }
 
+    /** At most so many records of a replica, from a number on. */
+    private List<RecordRef> next(Replica replica, long from, int max) {
+        List<RecordRef> records = new ArrayList<>();
+        store.relocate(replica, set -> {
+            for (RecordRef next = set.ceiling(from);
+                    next != null && records.size() < max;
+                    next = set.ceiling(next.number() + 1)) {
+                records.add(next);
+            }
+        });
+        return records;
+    }
+
     /** Loads a replica into memory unless it has more than so many bytes; returns how many were read. */
     private long load(Replica replica, Journal journal, long maxBytes) {
-        List<RecordRef> records = new ArrayList<>();
-        store.relocate(replica, set -> records.addAll(set.all()));
-
         List<StoredRecord> read = new ArrayList<>();
         Portion portion = new Portion(env);
         long bytes = 0;
-        for (int from = 0; from < records.size(); ) {
-            int to = Math.min(records.size(), from + portion.count());
+        List<RecordRef> records = next(replica, 1, portion.count());
+        while (!records.isEmpty()) {
             CompletableFuture<List<StoredRecord>> found = new CompletableFuture<>();
-            RecordReader.read(journal, records.subList(from, to), found::complete);
+            RecordReader.read(journal, records, found::complete);
             if (!env.await(found, READ_MILLIS)) {
                 LOG.warn("Reading a replica from the journal timed out after {} ms", READ_MILLIS);
                 return bytes;
             }
             List<StoredRecord> some = env.join(found);
             long more = some.stream().mapToLong(StoredRecord::size).sum();
-            bytes += more;
+            bytes += more + (long) some.size() * RECORD_OVERHEAD_BYTES;
             if (bytes > maxBytes) {
                 return bytes;
             }
             read.addAll(some);
-            portion.learn(to - from, more);
-            from = to;
+            portion.learn(records.size(), more);
+            records = next(replica, records.getLast().number() + 1, portion.count());
         }
         store.relocate(
                 replica,
