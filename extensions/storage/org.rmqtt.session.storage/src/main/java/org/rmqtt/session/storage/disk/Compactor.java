@@ -166,7 +166,7 @@ final class Compactor {
         String unfinished = header.name() + UNFINISHED;
         StoredFile file = folder.create(unfinished);
         Segment copy = new Segment(header, file);
-        segments.beginCopy();
+        segments.beginCopy(some);
         try {
             header.write(file);
             copy(some, copy);

@@ -263,7 +263,10 @@ public final class DiskJournal implements ResumableJournal, TimedStore, Closeabl
 
     @Override
     public void drop(long number) {
-        groups.intake().drop(number);
+        if (groups.intake().drop(number)) {
+            // a gathered drop takes one bit
+            groups.gather();
+        }
         wake(false);
     }
 

@@ -11,6 +11,8 @@ final class Intake {
     /** What a step costs in memory besides the record. */
     private static final int STEP_BYTES = 64;
 
+    private static final int GATHER_BYTES = 16_384 * STEP_BYTES;
+
     /** What is to be done. */
     enum Kind {
         /** Nothing: what came before has been taken. */
@@ -61,8 +63,9 @@ final class Intake {
         return add(Kind.APPEND, record, 0, cost(record)).last;
     }
 
-    void drop(long number) {
-        add(Kind.DROP, null, number, STEP_BYTES);
+    /** Returns true once in a long series of drops. No backpressure bounds their steps, so the caller has them gathered. */
+    boolean drop(long number) {
+        return add(Kind.DROP, null, number, STEP_BYTES).bytes % GATHER_BYTES < STEP_BYTES;
     }
 
     /** Changes the last number that was assigned; it is an empty drop for the writer. */

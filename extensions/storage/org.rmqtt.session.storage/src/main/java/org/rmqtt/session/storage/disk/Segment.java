@@ -12,6 +12,7 @@ final class Segment {
     /** Entries with dropped numbers that are so near to each other are found from one place. */
     static final int NEAR = 4096;
 
+    private static final int BOXED_BYTES = 24;
     private static final long MOST_RELATIVE = (1L << Integer.SIZE) - 1;
 
     final Header header;
@@ -100,6 +101,14 @@ final class Segment {
         }
     }
 
+    /** Some records are dropped; their numbers are counted from that of the header. */
+    void drop(RoaringBitmap dropped) {
+        live.andNot(dropped);
+        hasChanged = true;
+        droppedFrom = 0;
+        droppedTo = MOST_RELATIVE;
+    }
+
     boolean isLive(long number) {
         return number >= header.first() && reaches(number) && live.contains((int) (number - header.first()));
     }
@@ -120,7 +129,10 @@ final class Segment {
     }
 
     long indexBytes() {
-        return places.heapBytes();
+        return places.heapBytes()
+                + present.getLongSizeInBytes()
+                + live.getLongSizeInBytes()
+                + (long) BOXED_BYTES * dropPlaces.size();
     }
 
     RoaringBitmap live() {

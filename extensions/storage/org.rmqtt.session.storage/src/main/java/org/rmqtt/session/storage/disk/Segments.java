@@ -11,10 +11,21 @@ import org.roaringbitmap.RoaringBitmap;
 final class Segments {
     private final List<Segment> segments = new ArrayList<>();
 
-    /** What has been dropped since somebody began to copy records; null if nobody does. */
-    private List<Range> droppedMeanwhile;
+    /** The copy that is being written; null if there is none. */
+    private Copying copying;
 
-    private record Range(long from, long to) {}
+    /**
+     * The records from one number to another are being copied.
+     *
+     * @param dropped those that have been dropped meanwhile, relative to {@code first}
+     */
+    private record Copying(long first, long last, RoaringBitmap dropped) {
+        void drop(long from, long to) {
+            if (from <= last && to >= first) {
+                dropped.add(Math.max(from, first) - first, Math.min(to, last) - first + 1);
+            }
+        }
+    }
 
     synchronized void add(Segment segment) {
         segments.add(segment);
@@ -38,8 +49,8 @@ final class Segments {
 
     /** Records from one number to another are dropped. */
     synchronized void drop(long from, long to) {
-        if (droppedMeanwhile != null) {
-            droppedMeanwhile.add(new Range(from, to));
+        if (copying != null) {
+            copying.drop(from, to);
         }
         for (int i = indexOf(to); i >= 0; i--) {
             Segment segment = segments.get(i);
@@ -95,17 +106,17 @@ final class Segments {
         return 0;
     }
 
-    /** From now on it is noted what is dropped. */
-    synchronized void beginCopy() {
-        droppedMeanwhile = new ArrayList<>();
+    /** From now on it is noted what is dropped in some segments. */
+    synchronized void beginCopy(List<Segment> some) {
+        copying = new Copying(some.getFirst().header.first(), some.getLast().lastNumber(), new RoaringBitmap());
     }
 
     /** Puts one segment in place of some, without what has been dropped since {@link #beginCopy}. */
     synchronized void replace(List<Segment> some, Segment copy) {
         int index = segments.indexOf(some.get(0));
         segments.subList(index, index + some.size()).clear();
-        droppedMeanwhile.forEach(range -> copy.drop(range.from(), range.to()));
-        droppedMeanwhile = null;
+        copy.drop(copying.dropped());
+        copying = null;
         segments.add(index, copy);
     }
 
@@ -115,7 +126,7 @@ final class Segments {
 
     /** Nothing was copied. */
     synchronized void giveUpCopy() {
-        droppedMeanwhile = null;
+        copying = null;
     }
 
     /**
