@@ -16,6 +16,9 @@ import org.rmqtt.api.mqtt.TopicFilter;
  */
 @ConsumerType
 public interface MessageStore {
+    /** From so many missed messages on, {@link #ended} may not be told of all. */
+    int MAX_MISSED = 65_536;
+
     /**
      * A client has subscribed.
      *
@@ -57,7 +60,8 @@ public interface MessageStore {
     /**
      * The session of a client has ended, and all its subscriptions with it.
      *
-     * @param missed the {@linkplain Message#number() numbers} of messages that were on their way to it, or waited for it
+     * @param missed the {@linkplain Message#number() numbers} of messages that were on their way to it, or waited for it. If
+     *     there are {@link #MAX_MISSED} or more, it may have missed any other message too
      */
     void ended(String clientId, Object session, Set<Long> missed);
 }

@@ -2,7 +2,7 @@
  * Messages for clients that subscribe after they were published.
  */
 @Export
-@Version("1.1.0")
+@Version("1.2.0")
 package org.rmqtt.api.backlog;
 
 import org.osgi.annotation.bundle.Export;

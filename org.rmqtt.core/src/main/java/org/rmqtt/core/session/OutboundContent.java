@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
@@ -238,7 +239,7 @@ record OutboundContent(Outbound outbound) {
                         missed != null || session().context().clientEvents().wantsDropped(),
                         evicted -> {
                             SharedCopies.passOn(session(), List.of(), List.of(evicted));
-                            if (missed != null && evicted.share() == null) {
+                            if (missed != null && evicted.share() == null && numbers.size() < MessageStore.MAX_MISSED) {
                                 numbers.add(evicted.message().number());
                             }
                             evicted.settle();

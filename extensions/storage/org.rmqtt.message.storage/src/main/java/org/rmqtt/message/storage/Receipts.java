@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
+import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.wire.ReceiptProto;
@@ -211,6 +212,11 @@ final class Receipts {
                 .toList()
                 .forEach(filter -> end(clientId, session, filter, last));
         client.missed.addAll(missed);
+        if (client.missed.size() >= MessageStore.MAX_MISSED) {
+            // it may have missed any message, so it gets duplicates rather than a gap
+            client.receipts.values().removeIf(each -> isOver(each, GOES_ON));
+            client.missed.clear();
+        }
         client.session = null;
     }
 

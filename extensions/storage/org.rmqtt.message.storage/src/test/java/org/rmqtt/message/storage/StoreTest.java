@@ -9,11 +9,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.backlog.MessageStore.Subscribed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -163,6 +166,17 @@ class StoreTest {
         assertThat(subscribe("c", "#")).containsExactly("two");
         store.ended("c", "session", Set.of());
         assertThat(subscribe("c", "t")).isEmpty();
+    }
+
+    @Test
+    void givesEverythingAgainToAClientThatHasMissedTooManyMessagesToList() throws Exception {
+        assertThat(subscribe("c", "t")).isEmpty();
+        publish("t", "one");
+        store.ended(
+                "c",
+                "session",
+                LongStream.range(100, 100 + MessageStore.MAX_MISSED).boxed().collect(Collectors.toSet()));
+        assertThat(subscribe("c", "t")).containsExactly("one");
     }
 
     /** The end of a session may be told after its successor has subscribed. */
