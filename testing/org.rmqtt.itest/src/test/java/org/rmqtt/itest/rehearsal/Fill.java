@@ -280,11 +280,11 @@ interface Fill {
         }
     }
 
-    /** Small messages for many offline sessions, until the index of their records fills the heap. */
+    /** Small messages for many offline sessions, until the index of their records fills the heap. Fewer and longer queues would need gigabytes. */
     final class Queued implements Fill {
 
-        private static final int SESSIONS = 500;
-        private static final int BATCH = 64;
+        private static final int SESSIONS = 20_000;
+        private static final int BATCH = 2;
 
         private final BitSet accepted = new BitSet();
         private final List<Integer> sessions = new ArrayList<>();
