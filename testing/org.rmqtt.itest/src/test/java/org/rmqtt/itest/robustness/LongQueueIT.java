@@ -25,7 +25,7 @@ import org.rmqtt.test.support.process.Commands;
 @HeavyLoad
 class LongQueueIT {
     private static final int MESSAGES = Integer.getInteger("rmqtt.queue.messages", 10_000_000);
-    private static final Duration BACKFILL_TIMEOUT = Duration.ofMinutes(20);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(20);
     private static final Pattern HISTOGRAM_TOTAL = Pattern.compile("Total\\s+\\d+\\s+(\\d+)");
 
     /** With millions of messages, the optimizing compiler pays off. */
@@ -51,7 +51,8 @@ class LongQueueIT {
     @Test
     void aQueueSurvivesACrash() throws Exception {
         fillAndCrash(List.of("offline"), MESSAGES);
-        try (BrokerProcess broker = start()) {
+        try (BrokerProcess broker = launch()) {
+            awaitStarted(broker);
             report("restarted", broker, 1);
             drain(broker, 1, "offline", MESSAGES);
         }
@@ -60,7 +61,8 @@ class LongQueueIT {
     @Test
     void queuesThatShareTheirMessagesSurviveACrashAndAreDeletedSeparately() throws Exception {
         fillAndCrash(List.of("offline", "deleted"), MESSAGES / 2);
-        try (BrokerProcess broker = start()) {
+        try (BrokerProcess broker = launch()) {
+            awaitStarted(broker);
             report("restarted", broker, 1);
             new BulkClient(broker.port(), "deleted", true).close();
             drain(broker, 1, "offline", MESSAGES / 2);
@@ -87,7 +89,7 @@ class LongQueueIT {
                 int id = node;
                 BrokerProcess survivor = nodes.node(id);
                 Await.await("the backlog is on both survivors")
-                        .atMost(BACKFILL_TIMEOUT)
+                        .atMost(LONG_TIMEOUT)
                         .pollInterval(Duration.ofSeconds(1))
                         .until(() -> gauge(survivor, id, "storage.records") > MESSAGES);
                 report("backfilled", survivor, id);
@@ -99,15 +101,24 @@ class LongQueueIT {
         }
     }
 
-    private BrokerProcess start() throws IOException {
+    private BrokerProcess launch() throws IOException {
         BrokerProcess.Builder builder =
                 BrokerProcess.in(directory).plugin("rmqtt-http-api", "").jvm(FLAGS);
         KEYS.forEach(builder::key);
-        return builder.start();
+        return builder.launch();
+    }
+
+    /** On a busy machine, the scan of the journal may outlast the fixture's timeout. */
+    private static void awaitStarted(BrokerProcess broker) {
+        Await.await("the broker has started")
+                .atMost(LONG_TIMEOUT)
+                .until(() -> !broker.isAlive() || broker.output().contains("Banner RMQTT"));
+        assertThat(broker.isAlive()).as(broker.output()).isTrue();
     }
 
     private void fillAndCrash(List<String> sessions, int count) throws Exception {
-        try (BrokerProcess broker = start()) {
+        try (BrokerProcess broker = launch()) {
+            awaitStarted(broker);
             for (String session : sessions) {
                 subscribe(broker.port(), session);
             }
