@@ -23,6 +23,11 @@ public final class NumberRuns {
         this.pairs = encoded;
     }
 
+    /** Adds a number above all others. */
+    void add(long number) {
+        add(number, 1);
+    }
+
     /** Adds consecutive numbers above all others. */
     void add(long number, int count) {
         assert number >= end;

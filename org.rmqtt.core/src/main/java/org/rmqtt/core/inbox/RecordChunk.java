@@ -33,7 +33,7 @@ final class RecordChunk {
     private @Nullable PayloadStore payloads;
 
     /** It ends behind the last row that has been in memory. */
-    private @Nullable JournalRecord[] contents = NO_CONTENTS;
+    private JournalRecord[] contents = NO_CONTENTS;
 
     private boolean isSealed;
 

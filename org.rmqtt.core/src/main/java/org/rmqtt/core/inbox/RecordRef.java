@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.journal.Payload;
 
@@ -11,7 +12,12 @@ import org.rmqtt.core.journal.Payload;
  * @param payload the shared record that holds its message, or null
  * @param content the record if it is in memory, or null
  */
-public record RecordRef(long number, long location, Payload payload, JournalRecord content, RecordKind kind) {
+public record RecordRef(
+        long number,
+        long location,
+        @Nullable Payload payload,
+        @Nullable JournalRecord content,
+        RecordKind kind) {
     static RecordRef absent(long number) {
         return new RecordRef(number, 0, null, null, RecordKind.ABSENT);
     }

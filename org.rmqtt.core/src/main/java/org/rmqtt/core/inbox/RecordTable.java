@@ -211,7 +211,7 @@ final class RecordTable {
             }
             for (int row = chunk.ceiling(first); row < chunk.rows() && count < max; row++) {
                 if (chunk.isOfKind(row, RecordKind.ABSENT) && chunk.number(row) <= last) {
-                    into.add(chunk.number(row), 1);
+                    into.add(chunk.number(row));
                     count++;
                 }
             }
@@ -246,7 +246,7 @@ final class RecordTable {
                 if (count++ == max || !range.covers(chunk.number(row), chunk.kind(row))) {
                     return runs;
                 }
-                runs.add(chunk.number(row), 1);
+                runs.add(chunk.number(row));
             }
         }
         return runs;

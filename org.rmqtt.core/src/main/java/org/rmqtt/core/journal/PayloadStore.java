@@ -49,7 +49,7 @@ public final class PayloadStore {
     /** The losses of the journal when the index was last emptied. */
     private volatile long losses;
 
-    /** @param references 0 once the payload is dropped, or is counted in {@link #counts} alone */
+    /** Its count is 0 once the payload is dropped, or is counted in {@link #counts} alone. */
     private record Indexed(Payload payload, MessageHeader header, AtomicInteger references) {
         /** Changes the count unless it is 0; returns the previous one. */
         int change(int delta) {
