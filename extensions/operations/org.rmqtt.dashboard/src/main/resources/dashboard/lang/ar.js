@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "نقل لأعلى",
   name: "الاسم",
   nameOptionalShownLog: "الاسم (اختياري، يظهر في السجل)",
+  never: "أبدًا",
   neverMatchesShadowedRule: "لا تنطبق أبدًا: تحجبها القاعدة {0}.",
   newConnectionsUserName: "بعد ذلك ستحتاج الاتصالات الجديدة التي تحمل اسم مستخدم إلى كلمة مرور صحيحة، ما لم تقبلها إضافة أخرى.",
   next: "التالي",

@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "উপরে সরান",
   name: "নাম",
   nameOptionalShownLog: "নাম (ঐচ্ছিক, লগে দেখানো হয়)",
+  never: "কখনও নয়",
   neverMatchesShadowedRule: "কখনো মেলে না: নিয়ম {0} এর আগেই প্রযোজ্য হয়।",
   newConnectionsUserName: "এরপর থেকে ইউজার নেমসহ নতুন সংযোগে বৈধ পাসওয়ার্ড লাগবে, যদি না অন্য কোনো প্লাগ-ইন সেগুলো গ্রহণ করে।",
   next: "পরবর্তী",

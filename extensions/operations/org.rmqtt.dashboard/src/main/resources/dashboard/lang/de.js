@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "Nach oben",
   name: "Name",
   nameOptionalShownLog: "Name (optional, erscheint im Log)",
+  never: "nie",
   neverMatchesShadowedRule: "Greift nie: von Regel {0} verdeckt.",
   newConnectionsUserName: "Neue Verbindungen mit Benutzernamen benötigen danach ein gültiges Passwort, sofern kein anderes Plug-in sie akzeptiert.",
   next: "Weiter",

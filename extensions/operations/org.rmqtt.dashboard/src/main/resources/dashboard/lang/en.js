@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "Move up",
   name: "Name",
   nameOptionalShownLog: "Name (optional, shown in the log)",
+  never: "never",
   neverMatchesShadowedRule: "Never matches: shadowed by rule {0}.",
   newConnectionsUserName: "New connections with a user name need a valid password from then on, unless another plug-in accepts them.",
   next: "Next",

@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "Subir",
   name: "Nombre",
   nameOptionalShownLog: "Nombre (opcional, aparece en el log)",
+  never: "nunca",
   neverMatchesShadowedRule: "Nunca coincide: la oculta la regla {0}.",
   newConnectionsUserName: "A partir de entonces, las conexiones nuevas con nombre de usuario necesitarán una contraseña válida, salvo que otro plugin las acepte.",
   next: "Siguiente",

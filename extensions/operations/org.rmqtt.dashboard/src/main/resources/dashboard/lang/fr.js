@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "Monter",
   name: "Nom",
   nameOptionalShownLog: "Nom (facultatif, affiché dans le journal)",
+  never: "jamais",
   neverMatchesShadowedRule: "Ne s'applique jamais : masquée par la règle {0}.",
   newConnectionsUserName: "Les nouvelles connexions avec un nom d'utilisateur nécessiteront alors un mot de passe valide, sauf si un autre plug-in les accepte.",
   next: "Suivant",

@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "Sposta su",
   name: "Nome",
   nameOptionalShownLog: "Nome (facoltativo, mostrato nel log)",
+  never: "mai",
   neverMatchesShadowedRule: "Non si applica mai: è oscurata dalla regola {0}.",
   newConnectionsUserName: "Da quel momento le nuove connessioni con un nome utente richiederanno una password valida, a meno che un altro plug-in non le accetti.",
   next: "Successiva",

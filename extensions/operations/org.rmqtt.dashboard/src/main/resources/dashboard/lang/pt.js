@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "Mover para cima",
   name: "Nome",
   nameOptionalShownLog: "Nome (opcional, aparece no log)",
+  never: "nunca",
   neverMatchesShadowedRule: "Nunca corresponde: encoberta pela regra {0}.",
   newConnectionsUserName: "A partir de então, novas conexões com nome de usuário precisarão de uma senha válida, a menos que outro plugin as aceite.",
   next: "Próxima",

@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "上移",
   name: "名稱",
   nameOptionalShownLog: "名稱（選填，會顯示在記錄中）",
+  never: "永不",
   neverMatchesShadowedRule: "永遠不會符合：已被規則 {0} 遮蔽。",
   newConnectionsUserName: "此後帶有使用者名稱的新連線都需要有效的密碼，除非其他外掛程式接受該連線。",
   next: "下一頁",

@@ -228,6 +228,7 @@ export const ui = {
   moveUp: "上移",
   name: "名称",
   nameOptionalShownLog: "名称（可选，显示在日志中）",
+  never: "永不",
   neverMatchesShadowedRule: "永远不会匹配：被规则 {0} 遮蔽。",
   newConnectionsUserName: "此后，带用户名的新连接需要有效密码，除非其他插件接受它们。",
   next: "下一页",

@@ -50,9 +50,17 @@ const connection = (session) => ({
   "Keep Alive": session.keepalive + " s",
 });
 
+const NEVER_EXPIRES = 0xffffffff;
+const NO_LIMIT = 0x7fffffff;
+
+function expiry(seconds) {
+  if (seconds === NEVER_EXPIRES) return t("never");
+  return seconds ? duration(1000 * seconds) : t("on disconnect");
+}
+
 const lifetime = (session) => ({
   Since: session.created_at,
-  "Session expiry": session.expiry_interval ? duration(1000 * session.expiry_interval) : t("on disconnect"),
+  "Session expiry": expiry(session.expiry_interval),
   "Clean Start": yesOrNo(session.clean_start),
   "Session Present": yesOrNo(session.session_present),
   Superuser: yesOrNo(session.superuser),
@@ -60,7 +68,8 @@ const lifetime = (session) => ({
 });
 
 const queue = (session) => ({
-  "Queued messages": t("{0} of {1}", number(session.mqueue_len), number(session.max_mqueue)),
+  "Queued messages":
+    session.max_mqueue === NO_LIMIT ? number(session.mqueue_len) : t("{0} of {1}", number(session.mqueue_len), number(session.max_mqueue)),
   "In flight": session.connected ? t("{0} of {1}", session.inflight, session.max_inflight) : session.inflight,
 });
 

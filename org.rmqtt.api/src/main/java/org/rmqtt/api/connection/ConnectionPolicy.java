@@ -15,13 +15,13 @@ import org.rmqtt.api.mqtt.QoS;
  */
 public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery delivery, Limits limits, Expiry expiry) {
 
-    /** RMQTT's defaults, for tests and for a listener without settings of its own. */
+    /** The defaults of the listener keys, for tests and for a listener without settings of its own. */
     public static final ConnectionPolicy DEFAULT = new ConnectionPolicy(
             new Access(true, CertificateName.NONE, false, false),
             new KeepAlive(0, 65_535, true, 0.75),
-            new Delivery(16, 1000, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
+            new Delivery(16, Integer.MAX_VALUE, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
             new Limits(65_535, QoS.EXACTLY_ONCE, 0, 0, 32, 1 << 20),
-            new Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ofMinutes(5)));
+            new Expiry(Duration.ofSeconds(0xFFFF_FFFFL), Duration.ZERO, Duration.ZERO));
 
     /** Which part of a client certificate replaces the user name. */
     public enum CertificateName {
@@ -132,7 +132,7 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
      * Towards the client.
      *
      * @param maxInflight unacknowledged QoS 1 and 2 messages at a time, at least 1
-     * @param maxQueueMessages messages that wait behind them
+     * @param maxQueueMessages messages that wait behind them; {@link Integer#MAX_VALUE} for no limit
      * @param rateBurst messages per period that leave the queue; 0 for no limit
      * @param ratePeriod the period
      * @param retryInterval after this time without progress an MQTT 3 message is sent again with DUP; zero for never
@@ -176,7 +176,7 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
     /**
      * Lifetimes.
      *
-     * @param session of an MQTT 3 session with clean session 0
+     * @param session of an MQTT 3 session with clean session 0; 0xFFFFFFFF seconds for never, as in MQTT 5.0
      * @param maxSession the most that an MQTT 5.0 client gets; zero for no cap
      * @param message of a message without one of its own; zero for none
      */

@@ -12,9 +12,6 @@ import org.rmqtt.core.routing.DrainReserve;
  * Confined to the session's loop, unless a method says otherwise.
  */
 final class QueueCapacity {
-    /** The limit of a session whose own is not known yet. */
-    private static final int DEFAULT_MAX_MESSAGES = 1000;
-
     private final Session session;
 
     /** Null outside the tenants. */
@@ -29,7 +26,9 @@ final class QueueCapacity {
     /** Null until a link's messages have nearly filled the queue. */
     private @Nullable LinkPacer pacer;
 
-    private int maxMessages = DEFAULT_MAX_MESSAGES;
+    /** A session whose own limit is not known yet has none. */
+    private int maxMessages = Integer.MAX_VALUE;
+
     private boolean isReceiverFull;
 
     QueueCapacity(Session session) {

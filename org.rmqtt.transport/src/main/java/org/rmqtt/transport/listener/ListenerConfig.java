@@ -371,12 +371,12 @@ import org.rmqtt.api.config.Takes;
     /** Messages that wait for a client behind them. */
     @AttributeDefinition(
             name = "max_mqueue_len",
-            description = "Maximum number of messages queued for one client in addition to those in flight. With 0, "
-                    + "nothing is queued and a warning is logged. When the queue is full, a new QoS 0 message is "
-                    + "dropped; a new QoS 1 or 2 message evicts the oldest QoS 0 message, or else the oldest "
-                    + "message. The first drop for each client is logged. The shipped configuration sets 100000.")
+            description = "Maximum number of messages queued for one client in addition to those in flight. The "
+                    + "default means no limit. With 0, nothing is queued and a warning is logged. At the limit, a new "
+                    + "QoS 0 message is dropped; a new QoS 1 or 2 message evicts the oldest QoS 0 message, or else the "
+                    + "oldest message, although that was acknowledged. The first drop for each client is logged.")
     @Takes(from = "0", change = NEW)
-    int max__mqueue__len() default 1000;
+    int max__mqueue__len() default Integer.MAX_VALUE;
 
     /** Messages and period at which the queue is emptied, such as 1000,1s; empty for no limit. */
     @AttributeDefinition(
@@ -415,9 +415,9 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "session_expiry_interval",
             description = "Session expiry for MQTT 3 clients with Clean Session 0: how long the session is retained "
-                    + "after the connection closes.")
+                    + "after the connection closes. The default, which is also the maximum, means never.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "49640d", change = NEW)
-    String session__expiry__interval() default "2h";
+    String session__expiry__interval() default "49640d";
 
     /** The longest duration that an MQTT 5.0 client gets; 0 for no limit. */
     @AttributeDefinition(
@@ -438,10 +438,9 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "message_expiry_interval",
             description = "Expiry (TTL) of a queued message that has no Message Expiry Interval of its own; 0 for no "
-                    + "expiry. It does not apply to the retained message of a topic. The shipped configuration "
-                    + "sets 0.")
+                    + "expiry. It does not apply to the retained message of a topic.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "49640d", change = NEW)
-    String message__expiry__interval() default "5m";
+    String message__expiry__interval() default "0";
 
     /** Subscriptions of a client; 0 for no limit. */
     @AttributeDefinition(

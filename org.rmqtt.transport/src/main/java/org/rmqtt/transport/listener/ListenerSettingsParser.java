@@ -37,6 +37,10 @@ import org.rmqtt.transport.websocket.WebSocketStage;
 final class ListenerSettingsParser {
     /** The largest Remaining Length. Paho Python rejects a CONNACK with a higher Maximum Packet Size. */
     private static final int MAX_PACKET_SIZE = 268_435_455;
+    /** The maximum of {@code session_expiry_interval} stands for {@link #NEVER}. */
+    private static final Duration MAX_SESSION_EXPIRY = Duration.ofDays(49_640);
+    /** MQTT 5.0 section 3.1.2.11.2. */
+    private static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
 
     private static final ConfigValues.Rate NO_LIMIT = new ConfigValues.Rate(0, Duration.ofSeconds(1));
 
@@ -305,8 +309,9 @@ final class ListenerSettingsParser {
     }
 
     private ConnectionPolicy.Expiry expiry() {
+        Duration session = parseDuration(config.session__expiry__interval());
         return new ConnectionPolicy.Expiry(
-                parseDuration(config.session__expiry__interval()),
+                session.equals(MAX_SESSION_EXPIRY) ? NEVER : session,
                 parseDuration(config.max__session__expiry__interval()),
                 parseDuration(config.message__expiry__interval()));
     }

@@ -23,7 +23,7 @@ class ListenerSettingsParserTest {
     }
 
     @Test
-    void hasRmqttsDefaults() {
+    void hasTheDefaults() {
         ListenerSettings settings = parse(Map.of());
 
         assertThat(settings.name()).isEqualTo("tcp.external");
@@ -39,6 +39,15 @@ class ListenerSettingsParserTest {
         assertThat(settings.policy().delivery()).isEqualTo(ConnectionPolicy.DEFAULT.delivery());
         assertThat(settings.policy().limits()).isEqualTo(ConnectionPolicy.DEFAULT.limits());
         assertThat(settings.policy().expiry()).isEqualTo(ConnectionPolicy.DEFAULT.expiry());
+    }
+
+    @Test
+    void limitsNoQueueAndExpiresNothingByDefault() {
+        ConnectionPolicy policy = parse(Map.of()).policy();
+
+        assertThat(policy.delivery().maxQueueMessages()).isEqualTo(Integer.MAX_VALUE);
+        assertThat(policy.expiry().session()).hasSeconds(0xFFFF_FFFFL);
+        assertThat(policy.expiry().message()).isZero();
     }
 
     @Test

@@ -93,7 +93,7 @@ public final class Rmqtt implements AutoCloseable {
                     .computeIfAbsent(
                             kind,
                             any -> new HashMap<>(
-                                    Map.of("kind", kind, "addr", "127.0.0.1:0", "message_expiry_interval", "0")))
+                                    Map.of("kind", kind, "addr", "127.0.0.1:0")))
                     .putAll(keys);
             return this;
         }
