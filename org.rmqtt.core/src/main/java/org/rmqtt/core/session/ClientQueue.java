@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The messages that wait for the client of a session, bounded in number and size. If memory is short, only the first and the newest ones are in it,
- * and the journal has the others until the client comes to them. What the journal does not have is dropped then, the oldest first.
+ * and the journal has the others until the client comes to them. QoS 0 messages are dropped then, the oldest first; without a journal, see {@link MemoryOverflow}.
  * A full queue drops a new QoS 0 message; for QoS 1 and 2 it drops its oldest QoS 0 message, or else its oldest one, unless it has a {@link QueueLimit}.
  * Confined to the session's loop.
  */
@@ -204,8 +204,7 @@ final class ClientQueue implements Iterable<Queued> {
                 } while (++dropped < MAX_DROPS_AT_ONCE && isAtByteLimit());
             }
         }
-        if (!hasMemoryFor(entry)) {
-            outbound.dropForMemory(entry);
+        if (!makeRoomFor(entry)) {
             return false;
         }
         put(entry);
@@ -219,17 +218,55 @@ final class ClientQueue implements Iterable<Queued> {
                 && near.bytes() + (far == null ? 0 : far.averageBytes() * far.unread() + far.late.bytes()) >= max;
     }
 
-    private boolean hasMemoryFor(Queued entry) {
+    /** Makes room for a message; false if it has been dropped or redirected instead. */
+    private boolean makeRoomFor(Queued entry) {
         SessionMemory memory = outbound.memory();
+        long weight = LoopMemory.weigh(entry.message());
+        long freed = 0;
         while (!memory.admits(entry.message())) {
-            if (!leaveOne()) {
-                // what is not kept yet will be soon, and its publisher waits for that
-                boolean isKeptSoon = entry.stored() != null && (mayLeave() || !isForJournal);
-                return memory.isSmall(LoopMemory.weigh(entry.message()))
-                        || !entry.isBestEffort() && (isKeptSoon || last().makeRoomFor(entry));
+            if (leaveOne()) {
+                continue;
             }
+            // what is not persisted yet will be soon, and its publisher waits for that
+            boolean isStoredSoon = entry.stored() != null && (mayLeave() || !isForJournal);
+            if (memory.isSmall(weight) || (isStoredSoon && !entry.isBestEffort())) {
+                return true;
+            }
+            if (freed >= 2 * weight) {
+                // a session above its share comes down to it without losing everything at once
+                return true;
+            }
+            Queued qos0 = takeQos0();
+            if (qos0 == null) {
+                return freed >= weight || overflow(entry);
+            }
+            freed += LoopMemory.weigh(qos0.message());
+            outbound.dropForMemory(qos0);
         }
         return true;
+    }
+
+    /** A message exceeds the session's share, and no QoS 0 message is left to drop; returns whether it is queued all the same. */
+    private boolean overflow(Queued entry) {
+        MemoryOverflow overflow = MemoryOverflow.of(outbound.session());
+        if (!entry.isBestEffort() && overflow == MemoryOverflow.DROP_OLDEST && last().makeRoomFor(entry)) {
+            return true;
+        }
+        if (outbound.redirect(entry)) {
+            return false;
+        }
+        if (!entry.isBestEffort()
+                && overflow == MemoryOverflow.REJECT
+                && outbound.memory().fits(entry.message())) {
+            return true;
+        }
+        outbound.discardForMemory(entry);
+        return false;
+    }
+
+    /** The memory that the session holds apart from QoS 0 messages, in relation to half of its share. */
+    double memoryUsage() {
+        return outbound.memory().usageWithout(near.qos0Weight() + (far == null ? 0 : far.late.qos0Weight()));
     }
 
     /** Brings back a message of an earlier process, the oldest first. */
@@ -350,7 +387,7 @@ final class ClientQueue implements Iterable<Queued> {
 
     // ---- what does not fit into memory
 
-    /** Others need memory: what the session has beyond its part is left to the journal, or goes, the oldest first. */
+    /** Others need memory: what the session has beyond its part is left to the journal, or dropped if it may be. */
     void shed() {
         while (outbound.memory().isTooMuch()) {
             if (leaveOne()) {
@@ -367,6 +404,9 @@ final class ClientQueue implements Iterable<Queued> {
             WaitingLine line = near.isEmpty() ? last() : near;
             if (line.isEmpty() || mayLeave() && line.peek().stored() != null) {
                 // the journal has it soon
+                return;
+            }
+            if (MemoryOverflow.of(outbound.session()) == MemoryOverflow.REJECT) {
                 return;
             }
             outbound.dropForMemory(line.take());
@@ -435,21 +475,20 @@ final class ClientQueue implements Iterable<Queued> {
         if (entry == null) {
             return false;
         }
-        boolean isLeft = entry.stored() != null && far.shelf.add(entry.stored(), entry.position(), isNext);
-        boolean isLost = entry.qos() == QoS.AT_MOST_ONCE;
-        if (!isLeft && !isLost) {
-            return false;
+        if (entry.stored() == null || !far.shelf.add(entry.stored(), entry.position(), isNext)) {
+            if (entry.qos() != QoS.AT_MOST_ONCE) {
+                return false;
+            }
+            // it is in the way, but older QoS 0 messages go first
+            outbound.dropForMemory(takeQos0());
+            return true;
         }
         if (isNext) {
             line.takeLast();
         } else {
             line.take();
         }
-        if (isLost) {
-            outbound.dropForMemory(entry);
-        } else {
-            far.bytes += FeedQueue.bytesOf(entry.message());
-        }
+        far.bytes += FeedQueue.bytesOf(entry.message());
         return true;
     }
 

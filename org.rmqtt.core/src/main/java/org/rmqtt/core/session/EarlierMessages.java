@@ -9,6 +9,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.limits.memory.LoopMemory;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 
@@ -19,6 +20,9 @@ import org.rmqtt.core.topic.DirectTopics;
 public final class EarlierMessages {
     /** For so long, the live copy of a stored message may still be in flight from another node. */
     private static final long IN_FLIGHT_MILLIS = 10_000;
+
+    /** One subscription gets at most so many stored messages, which are in memory together. */
+    private static final int MAX_MESSAGES = 100_000;
 
     private final Session session;
 
@@ -96,7 +100,9 @@ public final class EarlierMessages {
     public void ask(TopicFilter filter, SubscriptionOptions options, boolean isNew, long index, Runnable retained) {
         LoopDelivery delivery = session.context().delivery();
         hold();
-        int room = session.outbound().maxQueued() - session.outbound().queued();
+        int room = Math.min(
+                MAX_MESSAGES,
+                session.outbound().maxQueued() - session.outbound().queued());
         Share share = filter.isShared() ? new Share(filter) : null;
         // another node's store knows only what the client has acknowledged
         Set<Long> pending =
@@ -122,7 +128,7 @@ public final class EarlierMessages {
         Set<Long> live = session.outbound().heldNumbers(share);
         live.addAll(pending);
         Set<Long> inFlight = new HashSet<>();
-        for (Message message : found) {
+        for (Message message : affordable(found)) {
             boolean isOwn = options.noLocal()
                     && session.clientId().equals(message.origin().clientId());
             if (!isOwn
@@ -145,11 +151,27 @@ public final class EarlierMessages {
         }
     }
 
+    /** Without a journal, only the newest messages that fill half of the session's share; more would disconnect a clean session each time. */
+    private List<Message> affordable(List<Message> found) {
+        if (session.inbox().mayEvict() || MemoryOverflow.of(session) == MemoryOverflow.DROP_OLDEST) {
+            return found;
+        }
+        long bytes = session.context().delivery().memory().budget().free() / 4;
+        int first = found.size();
+        while (first > 0 && (bytes -= LoopMemory.weigh(found.get(first - 1))) >= 0) {
+            first--;
+        }
+        found.subList(0, first)
+                .forEach(message -> session.context().clientEvents().droppedForMemory(session, message));
+        return found.subList(first, found.size());
+    }
+
     private void rememberGiven(Set<Long> numbers) {
         if (numbers.isEmpty()) {
             return;
         }
-        if (given.isEmpty() || given.size() > session.outbound().maxQueued()) {
+        if (given.isEmpty()
+                || given.size() > Math.min(MAX_MESSAGES, session.outbound().maxQueued())) {
             given = numbers;
         } else {
             given.addAll(numbers);

@@ -115,6 +115,11 @@ public final class FeedQueue implements QueuePolicy {
     }
 
     @Override
+    public boolean isLimited() {
+        return outbound.maxQueued() < Integer.MAX_VALUE || maxBytes < Long.MAX_VALUE;
+    }
+
+    @Override
     public boolean hasClientLimits() {
         return false;
     }
@@ -219,7 +224,16 @@ public final class FeedQueue implements QueuePolicy {
                 && outbound.session().context().delivery().persistence().hasRoom();
     }
 
-    /** A message of QoS 0 pushes no other one out. */
+    @Override
+    public void makeRoomForQos0() {
+        ClientQueue queue = outbound.queue();
+        Queued oldest = queue.inMemory() < MOST_IN_MEMORY ? null : queue.takeQos0();
+        if (oldest != null) {
+            outbound.drop(oldest, DropReason.QUEUE_FULL);
+        }
+    }
+
+    /** A message of QoS 0 pushes none of QoS 1 or 2 out. */
     @Override
     public boolean admits(Queued entry) {
         return !entry.isBestEffort()

@@ -12,6 +12,7 @@ import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.env.Environment;
@@ -73,6 +74,9 @@ public final class Outbound {
 
     /** Whether a timer will check for a missing delivery interceptor. */
     private boolean isPolling;
+
+    /** Whether the client is about to be disconnected for a dropped message. */
+    private boolean hasGap;
 
     // lives as long as the connection
     private Connection connection;
@@ -429,6 +433,9 @@ public final class Outbound {
 
     private void enqueue(ClientQueue line, Queued entry) {
         clientEvents().queued(session, entry.message(), entry.qos());
+        if (entry.qos() == QoS.AT_MOST_ONCE) {
+            queuePolicy.makeRoomForQos0();
+        }
         if (entry.qos() == QoS.AT_MOST_ONCE && skipsQos0()) {
             counters().add(Counter.QOS0_SKIPPED);
             missed(entry);
@@ -468,15 +475,41 @@ public final class Outbound {
         assert session.loop().isInside();
         releaseLive();
         queue.shed();
+        capacity.updateLimit();
     }
 
     /** There is no memory for a message. */
     void dropForMemory(Queued entry) {
-        if (redirect(entry)) {
-            return;
+        if (!redirect(entry)) {
+            discardForMemory(entry);
         }
+    }
+
+    /** The same if no other member of a shared group can get it. */
+    void discardForMemory(Queued entry) {
         clientEvents().droppedForMemory(session, entry.message());
         missed(entry);
+        if (!entry.isBestEffort() && connection != null && MemoryOverflow.of(session) == MemoryOverflow.DISCONNECT) {
+            disconnectAfterGap();
+        }
+    }
+
+    /** No QoS 1 or 2 message follows a gap. The client is disconnected later, because that changes the routing table. */
+    private void disconnectAfterGap() {
+        if (hasGap) {
+            return;
+        }
+        hasGap = true;
+        inflight.finish();
+        session.loop().execute(() -> {
+            hasGap = false;
+            if (session.connection() != null) {
+                session.connection()
+                        .expel(
+                                ReasonCode.QUOTA_EXCEEDED,
+                                "it reads too slowly, and the queue of its clean session has exceeded its share of the memory");
+            }
+        });
     }
 
     /** A message does not reach the client. */
@@ -741,7 +774,7 @@ public final class Outbound {
 
     /** How many messages that can wait may be queued now: they fill at most half of the queue, or an empty one with one message. */
     public int spareRoom() {
-        return queued() > 0 && queuePolicy.usage() >= 0.5
+        return queued() > 0 && Math.max(queuePolicy.usage(), memory.usage()) >= 0.5
                 ? 0
                 : Math.max(queued() == 0 ? 1 : 0, maxQueued() / 2 - queued());
     }

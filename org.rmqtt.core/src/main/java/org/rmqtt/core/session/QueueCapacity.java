@@ -161,11 +161,22 @@ final class QueueCapacity {
         return current;
     }
 
-    private void updateLimit() {
+    /** The queue in relation to the memory at which it rejects publishers; 0 if it does not, or has a journal. */
+    double memoryUsage() {
+        ClientQueue queue = session.outbound().queue();
+        return queue.acknowledgedSize() == 0
+                        || session.inbox().mayEvict()
+                        || MemoryOverflow.of(session) != MemoryOverflow.REJECT
+                ? 0
+                : queue.memoryUsage();
+    }
+
+    void updateLimit() {
         if (limit == null
                 && ((rejectsWhenFull() && policy().usage() > 0)
                         || session.rejectsPublishers()
                         || feedsFullNode()
+                        || memoryUsage() >= 1
                         || SessionSpace.isQueueTooLarge(session))) {
             limit = new QueueLimit(session.outbound());
         }

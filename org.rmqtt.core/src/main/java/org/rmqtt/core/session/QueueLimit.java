@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one session {@link Capacity#FULL}: at its limit with the policy {@link WhenFull#REJECT}, while it feeds a full node, or by {@link SessionSpace}. It
+ * Makes one session {@link Capacity#FULL}: at its limit with the policy {@link WhenFull#REJECT}, while it feeds a full node, by {@link MemoryOverflow}, or by {@link SessionSpace}. It
  * commits the {@link FullMarker}, by which every node rejects publishers. The messages that are in flight by then are queued above the limit.
  * Confined to the session's loop.
  */
@@ -38,6 +38,7 @@ final class QueueLimit {
     private boolean isSubmitted;
     private boolean isLogged;
     private boolean isMarkedAsLarge;
+    private boolean isMarkedForMemory;
 
     /** The size of the queue at its limit; negative unless it is full. */
     private double limitMessages = -1;
@@ -63,12 +64,15 @@ final class QueueLimit {
         }
         boolean isNoted = session().rejectsPublishers();
         boolean isLarge = SessionSpace.isQueueTooLarge(session());
+        boolean lacksMemory = outbound.capacity().memoryUsage() >= (isNoted ? RESUME : 1);
         isMarkedAsLarge = isLarge || (isNoted && isMarkedAsLarge);
-        if (policy == null && !isMarkedAsLarge) {
+        isMarkedForMemory = lacksMemory || (isNoted && isMarkedForMemory);
+        if (policy == null && !isMarkedAsLarge && !isMarkedForMemory) {
             // only the plug-in of the feed knows its other limits
             return;
         }
         boolean isFull = isLarge
+                || lacksMemory
                 || (policy == WhenFull.REJECT && (isNoted ? usage() > RESUME : usage() >= 1))
                 || (policy != null && outbound.capacity().feedsFullNode());
         limitMessages = isFull ? limitMessages : -1;
@@ -142,7 +146,9 @@ final class QueueLimit {
                             ? "needs a node whose storage is full"
                             : isMarkedAsLarge
                                     ? "has more than a tenth of a store that is nearly full (GET /api/v1/space)"
-                                    : "is full");
+                                    : isMarkedForMemory
+                                            ? "is full, because it has no session storage and has used up its share of mqtt.max_memory_percent"
+                                            : "is full");
         }
         long number = session.nextCommandNumber();
         Command command = FullMarker.command(

@@ -24,6 +24,9 @@ sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
     @Nullable
     WhenFull whenFull();
 
+    /** Whether the operator has limited the length or the size of the queue. */
+    boolean isLimited();
+
     /** The backlog in relation to its nearest limit, apart from memory. It is 0 only if no queued message can block a publisher. */
     double usage();
 
@@ -49,6 +52,9 @@ sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
     default boolean persistsQos0() {
         return false;
     }
+
+    /** A QoS 0 message is about to be queued, for which an older one may be dropped. */
+    default void makeRoomForQos0() {}
 
     /** Whether the policy's own limits leave room for a message. */
     default boolean admits(Queued entry) {

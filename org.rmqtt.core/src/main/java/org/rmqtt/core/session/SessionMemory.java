@@ -49,6 +49,18 @@ final class SessionMemory {
         return 2.0 * bytes / Math.max(1, loop().budget().free());
     }
 
+    /** The same without some bytes, which could be released. It is 0 if the rest {@linkplain #isSmall is small}. */
+    double usageWithout(long released) {
+        return isSmall(-released)
+                ? 0
+                : 2.0 * (bytes - released) / Math.max(1, loop().budget().free() + released);
+    }
+
+    /** Whether a message fits into the budget, whatever the session's share. */
+    boolean fits(Message message) {
+        return loop().budget().fits(LoopMemory.weigh(message));
+    }
+
     /** Whether the session has more than its part while others need it. */
     boolean isTooMuch() {
         return loop().budget().isTight() && bytes > loop().budget().free();

@@ -38,6 +38,7 @@ final class WaitingLine implements Iterable<Queued> {
     private int qos0Count;
     private long bytes;
     private long qos0Bytes;
+    private long qos0Weight;
 
     WaitingLine(Outbound outbound) {
         this.outbound = outbound;
@@ -62,6 +63,11 @@ final class WaitingLine implements Iterable<Queued> {
 
     long qos0Bytes() {
         return qos0Bytes;
+    }
+
+    /** The memory that the QoS 0 messages use. */
+    long qos0Weight() {
+        return qos0Weight;
     }
 
     int qos0Count() {
@@ -120,6 +126,7 @@ final class WaitingLine implements Iterable<Queued> {
         qos0Count -= entry.qos() == QoS.AT_MOST_ONCE ? 1 : 0;
         bytes -= FeedQueue.bytesOf(entry.message());
         qos0Bytes -= entry.qos() == QoS.AT_MOST_ONCE ? FeedQueue.bytesOf(entry.message()) : 0;
+        qos0Weight -= entry.qos() == QoS.AT_MOST_ONCE ? LoopMemory.weigh(entry.message()) : 0;
         while (span > 0 && entries[head] == null) {
             head = slot(1);
             span--;
@@ -159,6 +166,7 @@ final class WaitingLine implements Iterable<Queued> {
         qos0Count += entry.qos() == QoS.AT_MOST_ONCE ? 1 : 0;
         bytes += FeedQueue.bytesOf(entry.message());
         qos0Bytes += entry.qos() == QoS.AT_MOST_ONCE ? FeedQueue.bytesOf(entry.message()) : 0;
+        qos0Weight += entry.qos() == QoS.AT_MOST_ONCE ? LoopMemory.weigh(entry.message()) : 0;
     }
 
     /** Closes the gaps, and leaves at least a quarter of the slots free. */

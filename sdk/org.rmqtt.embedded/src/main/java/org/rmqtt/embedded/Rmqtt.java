@@ -90,10 +90,7 @@ public final class Rmqtt implements AutoCloseable {
                 throw new IllegalArgumentException("the listener type must be tcp, tls, ws or wss, not " + kind);
             }
             listeners
-                    .computeIfAbsent(
-                            kind,
-                            any -> new HashMap<>(
-                                    Map.of("kind", kind, "addr", "127.0.0.1:0")))
+                    .computeIfAbsent(kind, any -> new HashMap<>(Map.of("kind", kind, "addr", "127.0.0.1:0")))
                     .putAll(keys);
             return this;
         }

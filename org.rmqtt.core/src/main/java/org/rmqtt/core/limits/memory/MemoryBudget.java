@@ -155,8 +155,16 @@ public final class MemoryBudget {
      * @param isConnected a connected client also has a share of the reserve
      */
     public long smallShare(boolean isConnected) {
-        long inTransit = held(Holder.HANDOVER) + held(Holder.LANES) + held(Holder.EVENTS);
-        return (free() + inTransit + (isConnected ? limit / PART : 0)) / SMALL;
+        return (free() + inTransit() + (isConnected ? limit / PART : 0)) / SMALL;
+    }
+
+    private long inTransit() {
+        return held(Holder.HANDOVER) + held(Holder.LANES) + held(Holder.EVENTS);
+    }
+
+    /** Whether more bytes fit into the whole budget, including its reserve, once the messages in transit have arrived. */
+    public boolean fits(long more) {
+        return used.get() - inTransit() + more <= limit;
     }
 
     /** How many bytes are free for what may have to wait; negative if there are too many. */
