@@ -337,6 +337,11 @@ public final class InflightMessages {
                 resend.poll();
                 charge(next);
                 sendPubRel(next);
+            } else if (isExpired(next)) {
+                resend.poll();
+                remove(next);
+                SharedCopies.settled(session(), next.share);
+                reportExpired(next);
             } else if (!next.isReserved
                     && outbound.mayWrite(next.qos)
                     && (next.stored == null || next.stored.maySend(outbound::drain))) {
@@ -348,6 +353,17 @@ public final class InflightMessages {
         }
         resend = null;
         return true;
+    }
+
+    /** A QoS 2 exchange that has begun must be completed [MQTT5-4.3.3-7]. */
+    private boolean isExpired(Inflight inflight) {
+        return inflight.qos == QoS.AT_LEAST_ONCE
+                && outbound.isExpired(inflight.message, session().context().env().currentTimeMillis());
+    }
+
+    private void reportExpired(Inflight inflight) {
+        events().dropped(session(), inflight.message, DropReason.EXPIRED);
+        outbound.queuePolicy().dropped(1);
     }
 
     private void resend(Inflight inflight) {
@@ -412,6 +428,9 @@ public final class InflightMessages {
             timers.retransmitted(inflight);
             if (inflight.state == InflightState.RELEASED) {
                 sendPubRel(inflight);
+            } else if (isExpired(inflight)) {
+                reportExpired(inflight);
+                complete(inflight, false);
             } else {
                 repeat(inflight, outbound.shown(inflight.message));
             }

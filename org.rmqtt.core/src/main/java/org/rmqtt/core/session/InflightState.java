@@ -7,7 +7,7 @@ package org.rmqtt.core.session;
  * SENT       PUBACK (QoS 1)       (gone)
  * SENT       PUBREC below 0x80    RELEASED
  * SENT       PUBREC 0x80 or more  (gone)
- * SENT       reconnect            SENT, PUBLISH again with DUP [MQTT-4.4.0-1]
+ * SENT       reconnect            SENT, PUBLISH again with DUP [MQTT-4.4.0-1]; (gone) if it has QoS 1 and has expired
  * RELEASED   PUBCOMP              (gone)
  * RELEASED   reconnect            RELEASED, PUBREL again
  * </pre>

@@ -184,7 +184,7 @@ public final class Outbound {
     /** For a full session, whose client may be offline: drops the expired messages. */
     void reviewLimit() {
         long now = session.context().env().currentTimeMillis();
-        for (Queued head = queue.peek(); head != null && isExpired(head, now); head = queue.peek()) {
+        for (Queued head = queue.peek(); head != null && isExpired(head.message(), now); head = queue.peek()) {
             drop(queue.take(), DropReason.EXPIRED);
         }
         if (queue.peek() == null) {
@@ -584,7 +584,7 @@ public final class Outbound {
         int drops = 0;
         long now = queue.isEmpty() ? 0 : session.context().env().currentTimeMillis();
         for (Queued next = queue.peek(); next != null; next = queue.peek()) {
-            if (isExpired(next, now)) {
+            if (isExpired(next.message(), now)) {
                 drop(queue.take(), DropReason.EXPIRED);
             } else if (mayWrite(next.qos()) && mayLeave(next.stored()) && takeToken()) {
                 queue.take();
@@ -654,9 +654,12 @@ public final class Outbound {
     }
 
     /** The listener's default lifetime does not apply to the retained message of a topic. */
-    private boolean isExpired(Queued entry, long now) {
-        return entry.isExpired(now, defaultLifetime())
-                && (entry.message().isExpired(now) || !isRetained(entry.message()));
+    boolean isExpired(Message message, long now) {
+        if (message.properties().hasExpiry()) {
+            return message.isExpired(now);
+        }
+        Duration lifetime = defaultLifetime();
+        return !lifetime.isZero() && now - message.createdMillis() >= lifetime.toMillis() && !isRetained(message);
     }
 
     private Duration defaultLifetime() {

@@ -1,6 +1,5 @@
 package org.rmqtt.core.session;
 
-import java.time.Duration;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.inbox.InboxEntry;
@@ -51,17 +50,5 @@ record Queued(
         if (stored != null) {
             stored.settle();
         }
-    }
-
-    /**
-     * Whether its lifetime is over.
-     *
-     * @param lifetime that of messages for which the publisher has set none; zero if there is none either
-     */
-    boolean isExpired(long nowMillis, Duration lifetime) {
-        return message.isExpired(nowMillis)
-                || !lifetime.isZero()
-                        && !message.properties().hasExpiry()
-                        && nowMillis - message.createdMillis() >= lifetime.toMillis();
     }
 }
