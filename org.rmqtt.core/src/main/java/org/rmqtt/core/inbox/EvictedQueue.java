@@ -44,6 +44,7 @@ public final class EvictedQueue {
 
     private long weight;
     private boolean hasShares;
+    private boolean isReadCancelled;
     long recoveredBytes;
     boolean isRecoveredSizeExact;
 
@@ -62,7 +63,7 @@ public final class EvictedQueue {
 
     /** The size of the topics and payloads that recovery has left in the journal. */
     public long recoveredBytes() {
-        return recoveredBytes;
+        return Math.max(0, recoveredBytes);
     }
 
     /** Whether {@link #recoveredBytes} is the sum of their sizes. After a failover it may be an estimate. */
@@ -192,10 +193,15 @@ public final class EvictedQueue {
                 found -> inbox.journal().loop().execute(() -> taker.accept(load(removed, wanted, found))));
     }
 
+    /** The pending {@link #read} finds nothing, and leaves its records to whoever drops them. No further read may follow. */
+    public void cancelRead() {
+        isReadCancelled = true;
+    }
+
     private List<InboxEntry> load(NumberQueue removed, List<RecordRef> wanted, List<StoredRecord> found) {
         loading = null;
         InboxLog log = inbox.log();
-        if (log.isSurrendered()) {
+        if (log.isSurrendered() || isReadCancelled) {
             return List.of();
         }
         List<InboxEntry> entries = new ArrayList<>(found.size());

@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import java.util.List;
 import java.util.Map;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
@@ -284,6 +285,17 @@ public final class Inbox {
     /** Drops such a record. */
     public void dropDelayed(long record) {
         log.drop(record);
+    }
+
+    /**
+     * Deletes all entries that have a record, apart from some. That is durable with the next commit, however many there are.
+     *
+     * @param done runs when their records are dropped
+     */
+    public void purge(List<InboxEntry> unpurged, Runnable done) {
+        Purge purge = new Purge(
+                log.lastNumber(), unpurged.stream().map(InboxEntry::record).toList());
+        purge.start(this, log.append(purge.encode()), done);
     }
 
     // ---- checkpoints

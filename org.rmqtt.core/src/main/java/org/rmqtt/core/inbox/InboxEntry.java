@@ -155,6 +155,11 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
         return position;
     }
 
+    /** The number of its record; 0 until it is written. */
+    long record() {
+        return record;
+    }
+
     long order() {
         return order;
     }

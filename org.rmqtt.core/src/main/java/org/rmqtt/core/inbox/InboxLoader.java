@@ -176,10 +176,11 @@ public final class InboxLoader {
     /**
      * All records have been added: reads the messages that may be in flight, whatever the memory.
      *
-     * @param records finds a record by its number; null if it has been removed
+     * @param existing finds a record by its number; null if it has been removed
      * @param done runs on any thread; never if the journal goes away meanwhile
      */
-    public void finish(LongFunction<RecordRef> records, Journal journal, Runnable done) {
+    public void finish(LongFunction<RecordRef> existing, Journal journal, Runnable done) {
+        LongFunction<RecordRef> records = applyPurge(existing);
         queue = index.inOrder(number -> records.apply(number) != null);
         others.keySet().removeIf(number -> records.apply(number) == null);
         mayBeSent = sentCount(queue);
@@ -238,6 +239,20 @@ public final class InboxLoader {
         return count;
     }
 
+    /** Removes the entries of an unfinished purge from the backlog, and returns a lookup that does not find them. */
+    private LongFunction<RecordRef> applyPurge(LongFunction<RecordRef> records) {
+        Purge purge = Purge.lastOf(others.values());
+        if (purge == null) {
+            return records;
+        }
+        backlog.replaceAll(purge::remaining);
+        backlog.removeIf(numbers -> numbers.encoded().isEmpty());
+        // the size of the purged entries is unknown, and must not push later ones out
+        unrestoredBytes = 0;
+        isSizeEstimated = true;
+        return number -> purge.covers(number) && !others.containsKey(number) ? null : records.apply(number);
+    }
+
     // ---- on the session's loop
 
     /** Tells a log where its backlog is, before it gets followers. */
@@ -280,7 +295,9 @@ public final class InboxLoader {
                 case TAKEN -> inbox.duplicates().restore(number, record, log);
                 case RECEIVED -> inbox.received().restore(number, record.getReceived());
                 case CHECKPOINT -> {
-                    if (DroppedNumbers.isList(record.getCheckpoint())) {
+                    if (Purge.isPurge(record.getCheckpoint())) {
+                        Purge.of(record.getCheckpoint()).start(inbox, number, () -> {});
+                    } else if (DroppedNumbers.isList(record.getCheckpoint())) {
                         record.getCheckpoint().getRecentList().forEach(dropped -> addRecent(inbox, dropped));
                         inbox.dropped().track(number);
                     } else {

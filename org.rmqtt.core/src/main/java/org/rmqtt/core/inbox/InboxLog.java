@@ -102,7 +102,8 @@ public final class InboxLog implements LoopJournal.Syncable {
         return state == State.OPEN;
     }
 
-    boolean isSurrendered() {
+    /** Whether another node has become the primary. */
+    public boolean isSurrendered() {
         return state == State.SURRENDERED;
     }
 
