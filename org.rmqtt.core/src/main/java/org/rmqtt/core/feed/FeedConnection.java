@@ -278,25 +278,24 @@ class FeedConnection extends InnerConnection {
     }
 
     CompletionStage<Long> clear() {
-        CompletableFuture<Long> done = new CompletableFuture<>();
-        onLoop(() -> {
-            long count = 0;
-            if (isConnected()) {
-                boolean wasFlowing = isFlowing;
-                isFlowing = false;
-                count = messages;
-                filling = null;
-                for (Part part : List.copyOf(parts)) {
-                    part.isDropped = true;
-                    part.advance(0, part.all.size());
-                }
-                count = session().outbound().feed().clear((int) count);
-                isFlowing = wasFlowing;
-                look();
-            }
-            done.complete(count);
-        });
-        return done;
+        CompletableFuture<CompletionStage<Long>> begun = new CompletableFuture<>();
+        onLoop(() -> begun.complete(isConnected() ? purge() : CompletableFuture.completedFuture(0L)));
+        return begun.thenCompose(committed -> committed);
+    }
+
+    private CompletionStage<Long> purge() {
+        boolean wasFlowing = isFlowing;
+        isFlowing = false;
+        int inFlight = messages;
+        filling = null;
+        for (Part part : List.copyOf(parts)) {
+            part.isDropped = true;
+            part.advance(0, part.all.size());
+        }
+        CompletionStage<Long> committed = session().outbound().feed().clear(inFlight);
+        isFlowing = wasFlowing;
+        look();
+        return committed;
     }
 
     /** Leaves the session to whoever comes next. */

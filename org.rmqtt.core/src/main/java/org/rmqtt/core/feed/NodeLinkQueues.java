@@ -246,11 +246,11 @@ public final class NodeLinkQueues implements LinkQueues {
         CompletionStage<Long> none = CompletableFuture.completedFuture(0L);
         return localSessions(clientIds)
                 .thenCompose(all -> all.stream()
-                        .map(session -> onLoop(session, () -> purge(session)))
+                        .map(session -> onLoop(session, () -> purge(session)).thenCompose(committed -> committed))
                         .reduce(none, (one, other) -> one.thenCombine(other, Long::sum)));
     }
 
-    private static long purge(Session session) {
+    private static CompletionStage<Long> purge(Session session) {
         if (!isResident(session)) {
             throw new IllegalStateException("the link's queue is moving between nodes; try again");
         }

@@ -307,7 +307,6 @@ final class ClientQueue implements Iterable<Queued> {
     }
 
     private void dropOldest() {
-        outbound.queuePolicy().pushedOut();
         Queued qos0 = takeQos0();
         if (qos0 != null) {
             outbound.drop(qos0, DropReason.QUEUE_FULL);
@@ -588,16 +587,31 @@ final class ClientQueue implements Iterable<Queued> {
 
     // ---- how it ends
 
-    /** Another node goes on with the session: forgets all messages, which stay where the copies have them. */
+    /** Forgets all messages, but drops none of their records. */
     void letGo() {
         near.clear();
         if (far != null) {
             far.late.clear();
             far.shelf.forget();
             if (far.reading != null) {
+                far.shelf.cancelRead();
                 far.reading.heir = entries -> {};
             }
             far = null;
+        }
+    }
+
+    /** Deletes all messages, without reading those that are only in the journal. */
+    void purge() {
+        List<Queued> loaded = new ArrayList<>(inMemory());
+        forEach(loaded::add);
+        boolean hasUnread = hasUnread();
+        int unread = size() - loaded.size();
+        letGo();
+        loaded.forEach(outbound::missed);
+        if (hasUnread) {
+            outbound.queuePolicy().dropped(unread);
+            outbound.inflightMessages().purgeEvicted(unread);
         }
     }
 

@@ -3,6 +3,8 @@ package org.rmqtt.core.session;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -10,6 +12,7 @@ import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
@@ -41,9 +44,6 @@ public final class FeedQueue implements QueuePolicy {
     private long maxBytes = Long.MAX_VALUE;
     private long maxAgeMillis = Long.MAX_VALUE;
     private long dropped;
-    /** So many of the oldest are still to be cleared away. */
-    private int unwanted;
-
     private boolean isPruningLater;
 
     /** The message that was queued last; it may have left the queue. */
@@ -270,11 +270,6 @@ public final class FeedQueue implements QueuePolicy {
         dropped += count;
     }
 
-    @Override
-    public void pushedOut() {
-        unwanted = Math.max(0, unwanted - 1);
-    }
-
     private boolean isTooLarge() {
         return outbound.queue().bytes() > maxBytes && whenFull() != WhenFull.REJECT;
     }
@@ -282,7 +277,6 @@ public final class FeedQueue implements QueuePolicy {
     /** Drops from the head what is too much or too old; tells whether the head is to be sent. */
     private boolean prune() {
         ClientQueue queue = outbound.queue();
-        unwanted = Math.min(unwanted, queue.size());
         long now = queue.isEmpty() ? 0 : outbound.session().context().env().currentTimeMillis();
         for (int i = 0; i < DROPS_IN_A_TURN; i++) {
             Queued head = queue.peek();
@@ -292,17 +286,11 @@ public final class FeedQueue implements QueuePolicy {
             }
             boolean isOld = head.message().isExpired(now)
                     || now - head.message().createdMillis() > maxAgeMillis && !outbound.isRetained(head.message());
-            if (!isOld && unwanted == 0 && !isTooLarge()) {
+            if (!isOld && !isTooLarge()) {
                 return true;
             }
-            if (unwanted > 0) {
-                // an operator has asked for it, so it is no overflow, and raises no alarm
-                unwanted--;
-                outbound.missed(queue.take());
-            } else {
-                Queued qos0 = isOld ? null : queue.takeQos0();
-                outbound.drop(qos0 == null ? queue.take() : qos0, isOld ? DropReason.EXPIRED : DropReason.QUEUE_FULL);
-            }
+            Queued qos0 = isOld ? null : queue.takeQos0();
+            outbound.drop(qos0 == null ? queue.take() : qos0, isOld ? DropReason.EXPIRED : DropReason.QUEUE_FULL);
         }
         if (!isPruningLater) {
             isPruningLater = true;
@@ -315,27 +303,38 @@ public final class FeedQueue implements QueuePolicy {
     }
 
     /**
-     * Drops all that waits, and tells how many that are.
+     * Deletes all queued messages. An operator has asked for it, so it raises no alarm.
      *
      * @param underWay how many more the caller drops, which the reader has got
+     * @return completes with their number when every replica has persisted the purge
      */
-    public long clear(int underWay) {
+    public CompletionStage<Long> clear(int underWay) {
         if (leases != null) {
             leases.withdraw();
         }
-        unwanted = outbound.queued();
+        int queued = outbound.queued();
+        outbound.queue().purge();
         int sent = underWay
                 + (granted == null
                         ? outbound.inflightMessages().forgetAll()
                         : outbound.inflightMessages().purge());
-        long count = (long) unwanted + sent;
+        long count = (long) queued + sent;
         dropped += sent;
+        Session session = outbound.session();
         if (count > 0) {
-            Session session = outbound.session();
-            session.context().clientEvents().drops().add(session, DropCause.DELETED, unwanted + sent, null);
+            session.context().clientEvents().drops().add(session, DropCause.DELETED, queued + sent, null);
         }
         outbound.drain();
-        return count;
+        CompletableFuture<Long> done = new CompletableFuture<>();
+        InboxLog log = session.inbox().log();
+        session.inbox().whenCommitted(() -> {
+            if (log != null && log.isSurrendered()) {
+                done.completeExceptionally(new IllegalStateException("the queue is moving between nodes; try again"));
+            } else {
+                done.complete(count);
+            }
+        });
+        return done;
     }
 
     /** The queue with the size and the age of some in-flight messages. */

@@ -3,6 +3,7 @@ package org.rmqtt.core.session;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.event.DropReason;
@@ -16,6 +17,7 @@ import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.core.inbox.Inbox;
+import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.kind.SessionKind;
 
@@ -358,7 +360,8 @@ public final class InflightMessages {
     /** A QoS 2 exchange that has begun must be completed [MQTT5-4.3.3-7]. */
     private boolean isExpired(Inflight inflight) {
         return inflight.qos == QoS.AT_LEAST_ONCE
-                && outbound.isExpired(inflight.message, session().context().env().currentTimeMillis());
+                && outbound.isExpired(
+                        inflight.message, session().context().env().currentTimeMillis());
     }
 
     private void reportExpired(Inflight inflight) {
@@ -589,6 +592,17 @@ public final class InflightMessages {
         }
         persistSent();
         return sent.size();
+    }
+
+    /** Deletes the entries of the inbox that are not in flight, none of which is in memory. */
+    void purgeEvicted(int count) {
+        List<InboxEntry> sent = window.inOrder().stream()
+                .map(inflight -> inflight.stored)
+                .filter(Objects::nonNull)
+                .toList();
+        entriesDropped(count);
+        // some may have been in flight before a restart, and get their PUBREL once they are dropped
+        session().inbox().purge(sent, () -> countDrops(0));
     }
 
     /** Only the packet identifier of a QoS 2 message stays. */

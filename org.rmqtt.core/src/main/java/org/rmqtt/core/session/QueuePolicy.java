@@ -77,9 +77,6 @@ sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
     /** A routed message has been added to a backlog. */
     default void grown() {}
 
-    /** The full queue has pushed its oldest message out. */
-    default void pushedOut() {}
-
     /** Messages have been dropped, for any reason. */
     default void dropped(int count) {}
 

@@ -619,6 +619,46 @@ class WorkQueueTest extends ClusterScenario {
         assertThat(worker.client.received()).containsExactly("m0", "m1", "m2", "m3");
     }
 
+    /** A backlog that is mostly in the journal, where a purge needs several turns of the loop. */
+    private void startWithBacklog(int nodes, long expirySeconds) {
+        SimCluster.Settings usual = SimCluster.Settings.of(nodes);
+        start(new SimCluster.Settings(nodes, usual.downTimeout(), 200_000, usual.journalBytes()), properties());
+        for (int i = 0; i < 600; i++) {
+            publisher.publish(new SimClient.Published(
+                    "q/a", "old", QoS.AT_LEAST_ONCE, false, 4000, i < 300 ? 3600 : expirySeconds));
+        }
+        until("all are queued", () -> queues.sum("messages") == 600 && publisher.isQuiet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void purgedMessagesDoNotReturnAfterACrash(int nodes) {
+        startWithBacklog(nodes, 3600);
+        long survivor = otherNode();
+        SimNode dispatcher = queues.dispatcher().orElseThrow();
+
+        assertThat(await(queues.all().get((int) dispatcher.id() - 1).purge("jobs")))
+                .isEqualTo(600);
+        dispatcher.losePower();
+
+        cluster.node(survivor).start();
+        until("the queue has a dispatcher", () -> queues.dispatcher().isPresent());
+        settle();
+        publish(clean("late", survivor), "q/a", "new");
+        expect(new Worker(survivor, QUEUE, 16, text -> true).client, "new");
+    }
+
+    @Test
+    void aPurgeDeletesNoLaterMessageWhileOlderOnesExpire() {
+        startWithBacklog(1, 20);
+        until("some have expired", () -> queues.sum("messages") < 600);
+
+        await(plugin().purge("jobs"));
+        publish("q/a", 0, 3);
+
+        expect(new Worker(1, QUEUE, 16, text -> true).client, "m0", "m1", "m2");
+    }
+
     @Test
     void dropOldestCountsItsDropsButNotAPurge() {
         start(1, properties("max_messages", 3, "when_full", "drop_oldest"));
