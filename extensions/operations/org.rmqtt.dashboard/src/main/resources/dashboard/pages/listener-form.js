@@ -10,12 +10,16 @@ const KINDS = ["tcp", "tls", "ws", "wss", "quic"];
 const MAIN = { addr: "Address", allow_anonymous: "Allow clients without a user name", enable: "Enabled" };
 const FILES = { cert: "Certificate file", key: "Key file" };
 
+// The limits are those of the shipped rmqtt.toml; with the defaults of their keys, queued messages would expire after five minutes.
 const PRESETS = {
   addr: "",
   enable: true,
   allow_anonymous: false,
   max_inflight: 64,
+  max_mqueue_len: 100000,
+  message_expiry_interval: "0",
   message_retry_interval: "0",
+  session_expiry_interval: "14d",
 };
 
 const pathOf = (node, name) => `/nodes/${node}/listeners/${encodeURIComponent(name)}`;

@@ -90,7 +90,10 @@ public final class Rmqtt implements AutoCloseable {
                 throw new IllegalArgumentException("the listener type must be tcp, tls, ws or wss, not " + kind);
             }
             listeners
-                    .computeIfAbsent(kind, any -> new HashMap<>(Map.of("kind", kind, "addr", "127.0.0.1:0")))
+                    .computeIfAbsent(
+                            kind,
+                            any -> new HashMap<>(
+                                    Map.of("kind", kind, "addr", "127.0.0.1:0", "message_expiry_interval", "0")))
                     .putAll(keys);
             return this;
         }

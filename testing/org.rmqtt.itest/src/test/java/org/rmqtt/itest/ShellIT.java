@@ -32,7 +32,10 @@ class ShellIT {
 
     @BeforeAll
     static void start() throws IOException {
-        broker = BrokerProcess.in(directory).key("log.trace_clients", "[]").start();
+        broker = BrokerProcess.in(directory)
+                .key("log.trace_clients", "[]")
+                .key("listener.tcp.external.max_mqueue_len", "1000")
+                .start();
     }
 
     @AfterAll

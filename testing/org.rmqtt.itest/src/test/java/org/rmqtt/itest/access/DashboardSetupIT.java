@@ -195,8 +195,8 @@ class DashboardSetupIT {
                 .awaitText("127.0.0.1:" + port);
         assertThat(code(port, Peer.of(5, "anonymous"))).isNotZero();
         assertThat(Files.readString(broker.config()))
-                .contains("listener.tcp.plant.addr")
-                .doesNotContain("plant.max_mqueue_len", "plant.max_inflight", "plant.key_password");
+                .contains("listener.tcp.plant.message_expiry_interval = \"0\"")
+                .doesNotContain("plant.max_inflight", "plant.key_password");
 
         browser.click(edit)
                 .click("//select[@name='allow_anonymous']/option[.='local']")

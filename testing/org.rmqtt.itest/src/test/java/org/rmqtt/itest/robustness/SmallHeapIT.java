@@ -143,16 +143,12 @@ class SmallHeapIT {
                 frozen.add(peer);
             }
             publishPictures(i -> publish("screen/" + i % 10, 1, i + PICTURE));
-            // they thaw: what comes is whole and in order, and with QoS 1 the newest is among it
-            for (int i = 0; i < 10; i++) {
-                int newest = PICTURES - 10 + i;
-                for (int last = -1; i % 2 == 1 ? last < newest : last < 0; ) {
-                    String text = frozen.get(i).take().text();
-                    int number = Integer.parseInt(text.substring(0, text.indexOf('p')));
-                    assertThat(text).isEqualTo(number + PICTURE);
-                    assertThat(number).isGreaterThan(last);
-                    last = number;
-                }
+            // they thaw: what comes is whole, and those with QoS 1 have been disconnected
+            for (int i = 0; i < 10; i += 2) {
+                assertThat(frozen.get(i).take().text()).isEqualTo(i + PICTURE);
+            }
+            for (int i = 1; i < 10; i += 2) {
+                api.await("/clients/frozen" + i, answer -> answer.status() == 404);
             }
         } finally {
             for (Peer peer : frozen) {

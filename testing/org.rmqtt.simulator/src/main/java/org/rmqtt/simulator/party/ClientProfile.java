@@ -25,8 +25,8 @@ record ClientProfile(
 
     private static final int FAST_LINK = Pace.UNLIMITED.bytesPerSecond();
 
-    /** The shipped {@code max_mqueue_len}, which no party reaches. */
-    private static final int MAX_QUEUED = 100_000;
+    /** The default of {@code max_mqueue_len}. */
+    private static final int MAX_QUEUED = Integer.MAX_VALUE;
 
     /** A simulated link with a limited bandwidth transmits at this interval. */
     private static final int LINK_STEP_MILLIS = 50;
