@@ -24,6 +24,13 @@ class PurgeTest {
         return entry;
     }
 
+    private static void runBackgroundWork(TestInboxes some) {
+        some.sync();
+        some.loop.reach(0);
+        some.sync();
+        some.sync();
+    }
+
     @Test
     void aCrashAtAnyMomentLeavesAllPurgedEntriesOrNoneAndRecoveryFinishesThePurge() {
         InboxEntry inFlight = append(1);
@@ -33,8 +40,7 @@ class PurgeTest {
 
         inbox.purge(List.of(inFlight), () -> {});
         append(5);
-        process.sync();
-        process.sync();
+        runBackgroundWork(process);
 
         Set<List<Integer>> outcomes = new HashSet<>();
         for (MemoryJournal moment : process.disk.moments()) {
@@ -43,8 +49,7 @@ class PurgeTest {
             List<Integer> packetIds = next.restore(recovered, INBOX).entries().stream()
                     .map(InboxEntry::packetId)
                     .toList();
-            next.sync();
-            next.sync();
+            runBackgroundWork(next);
 
             outcomes.add(packetIds);
             assertThat(recovered.log().records().size()).isEqualTo(packetIds.size());

@@ -13,7 +13,7 @@ import java.util.List;
  * replace the fingerprint or the sample. Otherwise add a row with a higher level, and write that form only from that level on.
  */
 public enum DataFormat {
-    COMMANDS(BrokerState.FIRST_LEVEL, "95ef0997", "command.proto", "message.proto"),
+    COMMANDS(BrokerState.FIRST_LEVEL, "bb4db196", "command.proto", "message.proto"),
     RAFT_LOG(BrokerState.FIRST_LEVEL),
     SNAPSHOTS(BrokerState.FIRST_LEVEL, "e139f0c1", "snapshot.proto"),
     CLUSTER_IDENTITY(BrokerState.FIRST_LEVEL),
@@ -22,7 +22,7 @@ public enum DataFormat {
     OPERATOR_QUERIES(BrokerState.FIRST_LEVEL),
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "2fe62573", "broadcast.proto"),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL),
-    JOURNAL_RECORDS(BrokerState.KEEPS_INBOXES, "bcec7fe3", "kept.proto", "stored.proto"),
+    JOURNAL_RECORDS(BrokerState.KEEPS_INBOXES, "0f02dc9f", "kept.proto", "stored.proto"),
     JOURNAL_FILES(BrokerState.KEEPS_INBOXES),
     STORE_EXPORT(BrokerState.KEEPS_INBOXES),
     BRIDGE_QUEUES(BrokerState.KEEPS_INBOXES),
