@@ -12,9 +12,6 @@ import org.rmqtt.core.routing.DrainReserve;
  * Confined to the session's loop, unless a method says otherwise.
  */
 final class QueueCapacity {
-    /** The limit of a session whose own is not known yet. */
-    private static final int DEFAULT_MAX_MESSAGES = 1000;
-
     private final Session session;
 
     /** Null outside the tenants. */
@@ -29,7 +26,9 @@ final class QueueCapacity {
     /** Null until a link's messages have nearly filled the queue. */
     private @Nullable LinkPacer pacer;
 
-    private int maxMessages = DEFAULT_MAX_MESSAGES;
+    /** A session whose own limit is not known yet has none. */
+    private int maxMessages = Integer.MAX_VALUE;
+
     private boolean isReceiverFull;
 
     QueueCapacity(Session session) {
@@ -162,11 +161,22 @@ final class QueueCapacity {
         return current;
     }
 
-    private void updateLimit() {
+    /** The queue in relation to the memory at which it rejects publishers; 0 if it does not, or has a journal. */
+    double memoryUsage() {
+        ClientQueue queue = session.outbound().queue();
+        return queue.acknowledgedSize() == 0
+                        || session.inbox().mayEvict()
+                        || MemoryOverflow.of(session) != MemoryOverflow.REJECT
+                ? 0
+                : queue.memoryUsage();
+    }
+
+    void updateLimit() {
         if (limit == null
                 && ((rejectsWhenFull() && policy().usage() > 0)
                         || session.rejectsPublishers()
                         || feedsFullNode()
+                        || memoryUsage() >= 1
                         || SessionSpace.isQueueTooLarge(session))) {
             limit = new QueueLimit(session.outbound());
         }
