@@ -80,6 +80,7 @@ class MembershipTest {
             cluster.all().stream().filter(member -> member != out).forEach(member -> member.update(cluster.keys()));
             until("it says so", () -> out.node.status().reason().contains("removed"));
             assertThat(out.node.status().state()).isEqualTo("down");
+            until("it withdraws its log, so that the broker drains", () -> out.log == null);
         }
     }
 

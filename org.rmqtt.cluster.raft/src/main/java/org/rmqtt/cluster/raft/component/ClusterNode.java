@@ -498,13 +498,19 @@ public final class ClusterNode implements AutoCloseable {
             return;
         }
         if (server.isExpelled()) {
-            gate.expelled();
+            leaveAsRemoved();
             why = REMOVED;
         }
         if (replica.broken() != null) {
             why = replica.broken();
         }
         throw new IOException(why);
+    }
+
+    /** The node gets no commands any more, so it must not go on serving clients with its last routing table. */
+    private void leaveAsRemoved() {
+        gate.expelled();
+        unregister();
     }
 
     private void run(Running running) throws IOException {
@@ -514,8 +520,8 @@ public final class ClusterNode implements AutoCloseable {
         boolean removed = discovery == null && server.own().isEmpty() && identity.isFounder();
         if ((removed && !server.isMember())
                 || gate.isRemovedAfterAll(identity, settings, network.network(), server.leader() != 0)) {
-            gate.expelled();
             closeServer();
+            leaveAsRemoved();
             throw new IOException(REMOVED);
         }
         String foreign = server.leader() == 0 ? network.handle().clusterRejection() : "";
