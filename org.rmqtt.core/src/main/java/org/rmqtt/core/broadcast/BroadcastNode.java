@@ -48,6 +48,9 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     private volatile boolean hasBegun;
     private volatile boolean isUsed;
 
+    /** The peers that had a queue here when the node started, or when its plug-in stopped. */
+    private volatile List<Long> absentPeers = List.of();
+
     // confined to the thread
     private PeerNetwork network;
     private Terms terms;
@@ -112,10 +115,28 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     /** The node has what was stored, and is about to take clients: waits a little until it has met the others. */
     public void begin() {
         hasBegun = true;
+        absentPeers = queues().boxed().toList();
         if (isUsed) {
             onThread(this::start);
         }
         clock.join(CompletableFuture.anyOf(meetPeers(), closed));
+    }
+
+    /**
+     * Why a client cannot resume a session that this node lacks; empty if it can. Without the plug-in, no peer can be asked for it, and a
+     * new session would later replace the one with the messages. Any thread.
+     */
+    public String unknownSessionRefusal() {
+        if (absentPeers.isEmpty() || mesh != null || host.cluster().isMember()) {
+            return "";
+        }
+        return absentPeers.stream()
+                .map(peer -> InnerIds.link(host.id(), peer))
+                .filter(queue -> host.services().registry().get(queue) != null)
+                .findFirst()
+                .map(queue -> "another node may have the session, but " + PLUGIN + " is not running. Start it, or"
+                        + " leave that cluster by deleting the session " + queue)
+                .orElse("");
     }
 
     /** Why the peers prevent the finalization of an update; empty if they do not. */
@@ -200,6 +221,9 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     private void stop() {
         network = null;
         if (mesh != null) {
+            absentPeers = mesh.terms().refusesAbsent()
+                    ? mesh.peers().map(peer -> peer.id).toList()
+                    : List.of();
             mesh.close();
             mesh = null;
             inventory.follow(null);

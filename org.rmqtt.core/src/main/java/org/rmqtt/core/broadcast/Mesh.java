@@ -130,6 +130,8 @@ final class Mesh implements PeerListener, BroadcastGroups {
 
     /** Takes other terms, and the peers that the network has now. */
     void update(Broadcast.Terms next) {
+        // a node that is added to a running cluster has none of its subscribers or sessions
+        boolean isFirst = terms == null;
         boolean isOther = !next.equals(terms);
         terms = next;
         Collection<Long> listed = network.peers();
@@ -140,7 +142,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
         }
         listed.stream()
                 .filter(id -> id != host.id() && !peers.containsKey(id))
-                .forEach(id -> peers.put(id, new PeerNode(this, id, known.apply(id))));
+                .forEach(id -> peers.put(id, new PeerNode(this, id, known.apply(id), isFirst)));
     }
 
     void close() {
@@ -155,6 +157,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
                             .filter(client -> client.getValue().getPersistent())
                             .map(Map.Entry::getKey)
                             .collect(Collectors.toSet()));
+            peers().forEach(PeerNode::forgetInventory);
         }
         host.services().cluster().setFetcher(null);
         host.nodeDelivery().setBroadcastGroups(BroadcastGroups.NONE);
@@ -311,6 +314,9 @@ final class Mesh implements PeerListener, BroadcastGroups {
         }
         Set<String> changed = peer.announced.take(news);
         news.getClientsMap().keySet().forEach(clientId -> giver.contest(peer, clientId));
+        if (news.getComplete()) {
+            changed.addAll(peer.onInventoryComplete());
+        }
         CompletableFuture<Void> subscribed = peer.subscribe(changed);
         regroup(changed);
         if (news.getComplete() && !peer.met.isDone()) {

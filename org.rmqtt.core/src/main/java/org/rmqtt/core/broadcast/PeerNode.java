@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.limits.memory.PeerLimit;
@@ -24,6 +25,7 @@ import org.rmqtt.state.Command;
 import org.rmqtt.state.InnerIds;
 import org.rmqtt.wire.AnnouncementProto;
 import org.rmqtt.wire.DemandProto;
+import org.rmqtt.wire.PresenceProto;
 import org.rmqtt.wire.RelayProto;
 import org.rmqtt.wire.RelayedProto;
 import org.rmqtt.wire.RequestProto;
@@ -40,6 +42,8 @@ final class PeerNode {
 
     /** The lane of messages, which the network opens by itself. */
     static final int LANE = 0;
+
+    private static final String ALL_TOPICS = "#";
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerNode.class);
 
@@ -68,6 +72,10 @@ final class PeerNode {
     private volatile PeerLink link;
     private volatile boolean isUp;
     private volatile PeerLimit limit = PeerLimit.NONE;
+
+    /** Whether the peer may have filters and sessions that it has had no chance to announce to this node. */
+    private boolean isInventoryUnknown;
+
     private boolean isFailing = true;
     private boolean isClosed;
     private long failingSince;
@@ -79,7 +87,8 @@ final class PeerNode {
     private List<Long> repaired;
     private long comparedSince;
 
-    PeerNode(Mesh mesh, long id, Known known) {
+    PeerNode(Mesh mesh, long id, Known known, boolean isInventoryUnknown) {
+        this.isInventoryUnknown = isInventoryUnknown;
         this.mesh = mesh;
         this.host = mesh.host;
         this.id = id;
@@ -108,6 +117,34 @@ final class PeerNode {
     private void noteMemory(ResponseProto answer) {
         long capacity = Math.max(1, host.stateBudget().replicated() + answer.getStateFree());
         limit = PeerLimit.of(id, capacity, answer.getIndexFull());
+    }
+
+    /** Whether the peer has a persistent session of a client, or cannot be ruled out and the terms ask for caution. */
+    boolean mayHaveSession(String clientId) {
+        PresenceProto presence = announced.clients.get(clientId);
+        return (presence != null && presence.getPersistent())
+                || (isInventoryUnknown && mesh.terms().refusesAbsent());
+    }
+
+    /** The peer has announced all that it has; returns the filters that the queue may no longer need. */
+    List<String> onInventoryComplete() {
+        List<String> outdated = isInventoryUnknown ? List.of(ALL_TOPICS) : List.of();
+        isInventoryUnknown = false;
+        return outdated;
+    }
+
+    /** This node stops listening to announcements. */
+    void forgetInventory() {
+        isInventoryUnknown = true;
+        if (queuesAllTopics()) {
+            var unused = link.change(List.of(PeerLink.filter(ALL_TOPICS, false)), List.of());
+        }
+    }
+
+    /** Any message may have a subscriber on such a peer. A queue with a limit would drop wanted messages for the others. */
+    private boolean queuesAllTopics() {
+        Broadcast.Terms terms = mesh.terms();
+        return isInventoryUnknown && terms.maxMessages() == Integer.MAX_VALUE && terms.maxBytes() == Long.MAX_VALUE;
     }
 
     /** Not before it has been asked once. */
@@ -355,6 +392,7 @@ final class PeerNode {
                             next.flow(isUp);
                             Set<String> all = new HashSet<>(subscribed.keySet());
                             all.addAll(announced.filters.keySet());
+                            all.add(ALL_TOPICS);
                             return subscribe(all);
                         },
                         host.thread());
@@ -380,7 +418,7 @@ final class PeerNode {
         List<Command.Filter> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         for (String filter : filters) {
-            if (announced.filters.containsKey(filter)) {
+            if (announced.filters.containsKey(filter) || (filter.equals(ALL_TOPICS) && queuesAllTopics())) {
                 // not unsubscribed: the group would be empty for a moment after its connected members leave
                 Boolean isStandby =
                         PeerLink.isGroup(filter) && !hasConnectedMembers(filter) && mesh.hasConnectedMembers(filter);

@@ -28,7 +28,6 @@ import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
-import org.rmqtt.wire.PresenceProto;
 import org.rmqtt.wire.RequestProto;
 import org.rmqtt.wire.ResponseProto;
 import org.rmqtt.wire.SessionPartProto;
@@ -183,21 +182,17 @@ final class SessionTaker implements SessionFetcher {
                                 answers.stream().noneMatch(answer -> answer != null && answer.getRefused())));
     }
 
-    private static boolean holds(PeerNode peer, String clientId) {
-        return peer.announced
-                .clients
-                .getOrDefault(clientId, PresenceProto.getDefaultInstance())
-                .getPersistent();
-    }
-
     /** False if it is to be tried again. */
     private CompletableFuture<Boolean> resume(String clientId, long deadline) {
         if (mesh.inventory.of(clientId) != null) {
             return CompletableFuture.completedFuture(true);
         }
-        if (mesh.terms().refusesAbsent() && mesh.peers().anyMatch(peer -> peer.isAway() && holds(peer, clientId))) {
-            return CompletableFuture.failedFuture(
-                    new IllegalStateException("the node that owns the session is unreachable"));
+        Optional<PeerNode> absent = mesh.peers()
+                .filter(peer -> mesh.terms().refusesAbsent() && peer.isAway() && peer.mayHaveSession(clientId))
+                .findFirst();
+        if (absent.isPresent()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("node " + absent.get().id
+                    + ", which may have the session, is unreachable. Start it, or remove it from node_grpc_addrs"));
         }
         return inLine(
                 () -> host.env().nanoTime() - deadline > 0 ? CompletableFuture.completedFuture(false) : ask(clientId));
@@ -209,15 +204,16 @@ final class SessionTaker implements SessionFetcher {
         RequestProto.Builder freeze =
                 PeerNode.request(RequestProto.Kind.FREEZE).setClientId(clientId).setMove(move);
         return OwnNode.all(mesh.peers()
-                        .filter(peer -> peer.isQuick() || !peer.isAway() && holds(peer, clientId))
-                        .map(peer -> (holds(peer, clientId)
+                        .filter(peer -> peer.isQuick() || !peer.isAway() && peer.mayHaveSession(clientId))
+                        .map(peer -> (peer.mayHaveSession(clientId)
                                         ? peer.ask(freeze)
                                         : peer.ask(freeze, PeerNode.PATIENCE_MILLIS))
                                 .thenApply(answer -> new Offer(peer, answer))))
                 .thenCompose(offers -> {
                     boolean isSure = offers.stream()
-                            .noneMatch(offer ->
-                                    offer.answer == null ? holds(offer.peer, clientId) : offer.answer.getRefused());
+                            .noneMatch(offer -> offer.answer == null
+                                    ? offer.peer.mayHaveSession(clientId)
+                                    : offer.answer.getRefused());
                     List<Offer> open = offers.stream()
                             .filter(offer -> offer.answer == null
                                     || !offer.answer.getSession().isEmpty())

@@ -195,6 +195,7 @@ public final class Broker implements AutoCloseable {
         node.standalone().persistWith(keptClients);
         env.findSessionsWith(keptClients::hasClients);
         cluster.finalizer().waitForPeersWith(broadcast::finalizationObstacle);
+        side.setGate(this::clusterRefusal);
         cluster.startAlone();
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
@@ -225,6 +226,11 @@ public final class Broker implements AutoCloseable {
         connections.forEach(LoopConnections::start);
         loops.get(0).schedule(this::sweep, SWEEP_SECONDS, TimeUnit.SECONDS);
         loops.get(0).schedule(this::sample, SAMPLE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private String clusterRefusal(boolean isSessionUnknown) {
+        String founding = cluster.foundingTrouble();
+        return founding.isEmpty() && isSessionUnknown ? broadcast.unknownSessionRefusal() : founding;
     }
 
     private long epochNow(String clientId, long before) {
@@ -371,6 +377,7 @@ public final class Broker implements AutoCloseable {
     /** Everything that was persisted has been recovered: starts what needs that. */
     public void begin() {
         hasBegun = true;
+        cluster.begin();
         cluster.finalizer().begin();
         broadcast.begin();
         feeds.begin();

@@ -230,6 +230,7 @@ public final class BrokerComponent {
         broker.hooks().monitor().findBundlesWith(BrokerComponent::bundleOf);
         configure(config);
         broker.cluster().finalizer().start(level);
+        broker.cluster().useMarks(new MembershipFiles(dataDir, levelWriter));
         ConnectionNumberFile numbers = new ConnectionNumberFile(dataDir, levelWriter);
         broker.connectionNumbers().restore(numbers.read(), numbers::write);
         watchdog = new LoopWatchdog(broker.hooks().monitor(), loops.turnEnds(), ProcessLoad::cpuNanos).start();

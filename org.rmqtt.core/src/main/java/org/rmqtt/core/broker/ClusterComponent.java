@@ -11,8 +11,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.condition.Condition;
-import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.api.cluster.CommandLog;
@@ -36,14 +34,13 @@ public final class ClusterComponent {
     private final BundleContext context;
     private final SynchronousBundleListener ending = this::onBundle;
     private volatile PeerNetwork network;
-    private volatile boolean isEnabled;
 
     /** The services are bound afterwards. */
     @Activate
     public ClusterComponent(@Reference BrokerHolder holder, BundleContext context) {
         this.broker = holder.broker();
         this.cluster = broker.cluster();
-        this.logs = new LogBinding(broker.env(), cluster, broker.feeds(), () -> isEnabled);
+        this.logs = new LogBinding(broker.env(), cluster, broker.feeds());
         this.context = context;
         context.addBundleListener(ending);
     }
@@ -64,7 +61,7 @@ public final class ClusterComponent {
     /** References are bound in the order of their names, so the terms come before the log and the network. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addClusterTerms(ClusterTerms terms) {
-        logs.setGrace(terms.stopGrace());
+        logs.setTerms(terms);
         cluster.configure(new ClusterSettings(
                 terms.downTimeout(),
                 terms.closesOnIsolation(),
@@ -90,7 +87,7 @@ public final class ClusterComponent {
             policy = ReferencePolicy.DYNAMIC,
             target = "(" + ClusterTerms.READINESS + "=*)")
     void addReadiness(Readiness plugin) {
-        logs.cancelWatch();
+        logs.pluginStarts();
         cluster.explainMissingLog(plugin::trouble);
     }
 
@@ -99,18 +96,6 @@ public final class ClusterComponent {
         if (!CoreBundle.isStopping(context)) {
             logs.pluginStops(plugin, network);
         }
-    }
-
-    @Reference(
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            target = "(" + Condition.CONDITION_ID + "=" + PluginRegistry.CONDITION + "rmqtt-cluster-raft)")
-    void setEnabled(Condition condition) {
-        isEnabled = true;
-    }
-
-    void unsetEnabled(Condition condition) {
-        isEnabled = false;
     }
 
     @Reference(

@@ -1,15 +1,14 @@
 package org.rmqtt.core.broker;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.startlevel.BundleStartLevel;
+import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.plugin.Readiness;
@@ -19,7 +18,7 @@ import org.rmqtt.core.feed.Feeds;
 
 /**
  * Decides whether the node leaves its cluster when the plug-in's services go away. It stays a member during an update, which leaves the
- * bundles marked as started. It also stays for a grace period if a bundle is stopped while the plug-in is still enabled. Thread-safe.
+ * bundles marked as started. After any other stop it stays for the grace period. Thread-safe.
  */
 final class LogBinding {
     /** The framework sends no event when a bundle that does not run loses its mark. */
@@ -28,23 +27,28 @@ final class LogBinding {
     private final Environment env;
     private final Cluster cluster;
     private final Feeds feeds;
-    private final BooleanSupplier isEnabled;
-    private volatile Duration grace = Duration.ZERO;
+    /** Null until the plug-in has had a valid configuration. */
+    private volatile ClusterTerms terms;
+
+    private boolean isPluginRunning;
     /** The placeholder for the log of a member whose plug-in is suspended; otherwise null. */
     private CommandLog absent;
     /** Polls while the plug-in is not running; otherwise null. */
     private ScheduledExecutorService watch;
 
-    /** {@code isEnabled} is false once the plug-in has been unloaded or removed from the configuration. */
-    LogBinding(Environment env, Cluster cluster, Feeds feeds, BooleanSupplier isEnabled) {
+    LogBinding(Environment env, Cluster cluster, Feeds feeds) {
         this.env = env;
         this.cluster = cluster;
         this.feeds = feeds;
-        this.isEnabled = isEnabled;
     }
 
-    void setGrace(Duration newGrace) {
-        grace = newGrace;
+    void setTerms(ClusterTerms newTerms) {
+        terms = newTerms;
+    }
+
+    synchronized void pluginStarts() {
+        isPluginRunning = true;
+        cancelWatch();
     }
 
     synchronized void bind(CommandLog log) {
@@ -68,6 +72,7 @@ final class LogBinding {
 
     /** The plug-in is stopping, whether or not it has registered a log. The network may be null. */
     synchronized void pluginStops(Readiness plugin, PeerNetwork network) {
+        isPluginRunning = false;
         cancelWatch();
         List<Bundle> bundles = bundlesOf(plugin, network);
         long stoppedNanos = env.nanoTime();
@@ -95,12 +100,17 @@ final class LogBinding {
     }
 
     private void stopWaiting() {
-        if (!cluster.drainsOnStop()) {
+        if (!drainsOnStop()) {
             cluster.waitForCluster(false);
         }
     }
 
-    /** The plug-in has started, or the broker is shutting down. */
+    /** Without terms, only a node that belongs to no cluster becomes standalone. */
+    private boolean drainsOnStop() {
+        return terms == null ? cluster.belongsToCluster() : terms.drainsOnStop();
+    }
+
+    /** Stops polling, as when the broker shuts down. */
     synchronized void cancelWatch() {
         if (watch != null) {
             watch.shutdown();
@@ -118,7 +128,8 @@ final class LogBinding {
 
     private boolean isExpectedBack(List<Bundle> bundles, long stoppedNanos) {
         return bundles.stream().allMatch(LogBinding::isToRun)
-                || (isEnabled.getAsBoolean() && env.nanoTime() - stoppedNanos < grace.toNanos());
+                || (terms != null
+                        && env.nanoTime() - stoppedNanos < terms.stopGrace().toNanos());
     }
 
     static boolean isToRun(Bundle bundle) {
@@ -130,8 +141,11 @@ final class LogBinding {
     }
 
     private void leave(CommandLog log) {
-        cluster.announceLeave();
-        if (cluster.drainsOnStop()) {
+        // a running plug-in withdraws its log when the node is removed, cloned or restored: nobody has asked for a
+        // standalone broker
+        boolean drains = isPluginRunning || drainsOnStop();
+        cluster.announceLeave(drains);
+        if (drains) {
             cluster.unsetLog(log, true);
         } else {
             feeds.leave(() -> cluster.unsetLog(log, false));

@@ -558,6 +558,15 @@ final class ConnectFlow {
             refuse(SessionClaim.LEFT_BEHIND);
             return;
         }
+        String unavailable = connection.info().isInner()
+                ? ""
+                : services.cluster()
+                        .gate()
+                        .refusal(resumes() && services.registry().get(name()) == null);
+        if (!unavailable.isEmpty()) {
+            refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, unavailable));
+            return;
+        }
         if (client.link() != null && !sessionClaim.isGranted()) {
             site = SiteAdmission.of(client.link(), client.context(), info.clientId());
             Refusal taken = site.refusal();

@@ -18,7 +18,7 @@ enum Hold {
     COPIES,
     /** There is no space to store what the client sent. */
     STORAGE,
-    /** A queue for what the client sent is full. */
+    /** A queue for what the client sent is full, or this node cannot tell which queues its cluster has. */
     FULL_QUEUE,
     /** This node is about to route by another table. */
     RETURN,

@@ -11,6 +11,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.session.ClusterSide;
 import org.rmqtt.core.session.DrainReserves;
 
 /**
@@ -94,6 +95,21 @@ final class PublishBackpressure {
             client.context().counters().add(Counter.HANDOVER_CONGESTED);
             pause(Hold.CONGESTION, loop.congestionWaits(), isCongested);
         }
+    }
+
+    /** Pauses until this node has the routes of its cluster, and then runs an action; never if the connection ends first. */
+    void awaitRoutes(Runnable then) {
+        ClusterSide cluster = client.context().services().cluster();
+        client.hold(Hold.FULL_QUEUE);
+        loop.storageWaits()
+                .await(
+                        // after a rejoin, the client's earlier messages must first reach the sessions that have moved
+                        () -> client.isOpen() && (!cluster.hasAllRoutes() || client.isHeld(Hold.RETURN)), () -> {
+                            if (client.isOpen()) {
+                                client.release(Hold.FULL_QUEUE);
+                                then.run();
+                            }
+                        });
     }
 
     /** Pauses until no full queue or node rejects a message, and then runs an action; never if the connection ends first. */

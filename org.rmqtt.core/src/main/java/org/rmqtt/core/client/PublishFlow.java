@@ -373,6 +373,10 @@ final class PublishFlow {
     // ---- admission
 
     private void accept(Message allowed, QoS qos, int packetId, long delaySeconds) {
+        if (qos != QoS.AT_MOST_ONCE && !context.services().cluster().hasAllRoutes()) {
+            client.backpressure().awaitRoutes(() -> accept(allowed, qos, packetId, delaySeconds));
+            return;
+        }
         Message message = toRoute(allowed, qos, packetId);
         if (message == null) {
             return;

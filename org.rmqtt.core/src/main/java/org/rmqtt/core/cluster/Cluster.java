@@ -63,6 +63,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
 
     private static final long DRAIN_MILLIS = 15_000;
     private static final long FINISH_MILLIS = 3000;
+    private static final long MARK_MILLIS = 5000;
 
     private final ClusterClock env;
     private final SessionServices services;
@@ -86,6 +87,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     private final Withdrawal withdrawal;
     private final DiskMonitor disks;
     private final QueueConflicts conflicts;
+    private final FoundingBarrier founding;
     private final MemberReadiness readiness;
     private final ClusterReport report;
     private final ClusterGauges gauges;
@@ -152,8 +154,10 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
         conflicts = new QueueConflicts(id, registry, replica, replicas, operations);
         CommitProbe probe = new CommitProbe(env, replica, log);
         ReplicaHealth health = new ReplicaHealth(env, state, replica, hub);
-        readiness = new MemberReadiness(thread, state, retained, withdrawal, conflicts, probe);
-        report = new ClusterReport(id, state, readiness, health, unreplicated, finalizer, zone, replicas, hub);
+        founding = new FoundingBarrier(id, state, replica);
+        readiness = new MemberReadiness(thread, state, retained, withdrawal, conflicts, probe, founding);
+        report =
+                new ClusterReport(id, state, readiness, health, unreplicated, founding, finalizer, zone, replicas, hub);
         gauges = new ClusterGauges(state, replica, hub, disks, replicas, losses, health);
 
         // heartbeats
@@ -165,7 +169,12 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                 replica,
                 liveness,
                 memory,
-                List.of(witnesses::describe, retained::describe, finalizer::describe, unreplicated::describe));
+                List.of(
+                        witnesses::describe,
+                        retained::describe,
+                        finalizer::describe,
+                        unreplicated::describe,
+                        founding::describe));
         heartbeat = new Heartbeat(
                 thread,
                 state,
@@ -201,6 +210,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
 
         services.cluster().followLog(hub::applied, hub.reports()::isAppliedEverywhere, isolation::catchUp);
         services.cluster().setInboxes(standalone);
+        services.cluster().checkRoutesWith(this::hasAllRoutes);
         listenToPeers(retained, capacity, counters);
     }
 
@@ -234,6 +244,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                         unreplicated,
                         capacity,
                         finalizer,
+                        founding,
                         disconnects,
                         replica,
                         counters),
@@ -254,6 +265,34 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     public void startAlone() {
         standalone.start(this, inboxes);
         disks.scheduleSample();
+    }
+
+    /** Sets where the node remembers its membership; before {@link #begin}. */
+    public void useMarks(MembershipMarks marks) {
+        state.useMarks(marks);
+    }
+
+    /** The node is about to open its listeners. A member that has not rejoined refuses clients, even without its plug-in. */
+    public void begin() {
+        if (belongsToCluster() && state.membership() instanceof Membership.Standalone) {
+            waitForCluster(true);
+            LOG.warn("This node is a member of a Raft cluster, and has not rejoined it: {}", readiness.trouble());
+        }
+    }
+
+    /** Whether the node has joined a cluster, and no operator has made it standalone since; any thread. */
+    public boolean belongsToCluster() {
+        return state.belongsToCluster();
+    }
+
+    /** False while other nodes may have subscribers that this one cannot learn of. */
+    private boolean hasAllRoutes() {
+        return !state.isSuspended() && !founding.isClosed();
+    }
+
+    /** Why a new cluster admits no clients yet; empty if it does. Any thread. */
+    public String foundingTrouble() {
+        return founding.trouble();
     }
 
     /** What watches the disks of this node. */
@@ -295,21 +334,18 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                         newSettings.handoverLimit().toMillis());
     }
 
-    /** The plug-in is being stopped: from now on, and until the node joins again, it says that it has left its cluster. */
-    public void announceLeave() {
+    /** The log is about to be {@linkplain #unsetLog unset}: until the node joins again, it says that it has left its cluster. */
+    public void announceLeave(boolean drain) {
+        if (!drain) {
+            state.setBelongsToCluster(false);
+        }
         state.transition(Membership::stopped);
     }
 
     @Override
     public boolean acknowledgesForCluster() {
         Membership now = state.membership();
-        return (now.isInCluster() || now.isLeaving())
-                && (!now.hasLeft() || state.settings().drainsOnStop());
-    }
-
-    /** Whether clients are to be sent to other nodes when the plug-in is stopped. */
-    public boolean drainsOnStop() {
-        return state.settings().drainsOnStop();
+        return (now.isInCluster() || now.isLeaving()) && (!now.hasLeft() || belongsToCluster());
     }
 
     // ---- services come and go
@@ -363,6 +399,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
         }
         steps.await(() -> leave(drain), drain ? DRAIN_MILLIS : LeaveSteps.LEAVE_MILLIS);
         state.useLog(null);
+        state.setSuspended(false);
         replicas.scheduler().setPaused(false);
         sender.resume();
     }
@@ -391,7 +428,11 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                 ? attemptJoin(newLog)
                 : conflicts
                         .check()
-                        .thenComposeAsync(isClear -> isClear ? attemptJoin(newLog) : joinLater(newLog), thread);
+                        .thenComposeAsync(isClear -> isClear ? joinFromStandalone(newLog) : joinLater(newLog), thread);
+    }
+
+    private CompletableFuture<Void> joinFromStandalone(CommandLog newLog) {
+        return operations.then(operations.within(founding.beforeJoin(), MARK_MILLIS), () -> attemptJoin(newLog));
     }
 
     private void rejoin(PublisherHold.Hold hold) {
@@ -414,8 +455,10 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     }
 
     private CompletableFuture<Void> joined(CommandLog newLog) {
+        state.setBelongsToCluster(true);
         NodeRef ref = state.member();
         if (ref != null) {
+            state.setSuspended(false);
             heartbeat.start(ref);
         }
         // the inboxes get their new marks before the records of their standalone sessions are dropped
@@ -465,6 +508,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
                 return standalone.seal().thenRunAsync(this::openGate, thread);
             }
             if (before instanceof Membership.Waiting && state.membership() instanceof Membership.Standalone) {
+                state.setBelongsToCluster(false);
                 services.log().close();
                 openGate();
                 LOG.info("Accepting clients in standalone mode");
@@ -481,6 +525,7 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
         if (!state.membership().isInCluster()) {
             return Operations.DONE;
         }
+        state.setBelongsToCluster(drain);
         Membership before = state.transition(Membership.Leaving::new);
         services.cluster().setEverywhere(ClusterSide.Everywhere.HERE);
         if (!(before instanceof Membership.Expelled expelled)) {
@@ -555,7 +600,8 @@ public final class Cluster implements StandaloneLog.Host, MembershipView, StateR
     /** Whether this node is a member or standalone, and not in transition; any thread. */
     public boolean isSettled() {
         Membership now = state.membership();
-        return (now instanceof Membership.Member && !isWithdrawn()) || now instanceof Membership.Standalone;
+        return (now instanceof Membership.Member && !isWithdrawn() && hasAllRoutes())
+                || now instanceof Membership.Standalone;
     }
 
     /** Whether this node waits for its cluster, or is joining it; any thread. */

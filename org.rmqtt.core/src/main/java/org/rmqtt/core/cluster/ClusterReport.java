@@ -15,6 +15,7 @@ record ClusterReport(
         MemberReadiness readiness,
         ReplicaHealth health,
         UnreplicatedData unreplicated,
+        FoundingBarrier founding,
         Finalizer finalizer,
         NodeZone zone,
         ReplicaManager replicas,
@@ -29,7 +30,7 @@ record ClusterReport(
                 readiness.trouble(),
                 health.singleReplicaSeconds(),
                 state.settings().replicas().replicas(),
-                unreplicated.nodes(),
+                Math.max(unreplicated.nodes(), founding.missing().size()),
                 hub.silentNodes(),
                 state.membership().hasLeft());
     }

@@ -34,7 +34,7 @@ public record ClusterSettings(
             Duration.ofSeconds(10),
             PeerSettings.DEFAULT,
             ReplicaPolicy.DEFAULT,
-            false);
+            true);
 
     private static final int BEATS_PER_TIMEOUT = 5;
 

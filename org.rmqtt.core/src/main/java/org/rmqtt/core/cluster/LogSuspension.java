@@ -15,7 +15,7 @@ import org.rmqtt.state.Command.NodeRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replaces the cluster's log with an {@link AbsentLog} while the plug-in is suspended. Thread-safe. */
+/** Replaces the cluster's log with an {@link AbsentLog} while the plug-in is suspended. Publishers wait meanwhile. Thread-safe. */
 record LogSuspension(
         Environment env,
         long nodeId,
@@ -42,6 +42,7 @@ record LogSuspension(
 
     private CompletableFuture<Void> holdCommands(CommandLog oldLog, AbsentLog absent) {
         LOG.info("Node {} remains a cluster member while the plug-in is stopped or updated", nodeId);
+        state.setSuspended(true);
         sender.suspend(absent);
         placement.setPaused(true);
         return finishCommands().thenRun(() -> {
@@ -72,6 +73,7 @@ record LogSuspension(
         sender.resume();
         placement.setPaused(false);
         releaseCommands().ifPresent(member -> {
+            state.setSuspended(false);
             liveness.restart();
             readiness.await(newLog, member);
         });

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says when this node is what it is to be in the cluster: a member that has caught up and has the retained messages. Until
+ * Says when this node is what it is to be in the cluster: a member with all sessions and retained messages. Until
  * then clients would miss some, and whoever stops another node might take the last copies away.
  */
 final class MemberReadiness {
@@ -22,6 +22,7 @@ final class MemberReadiness {
     private final Withdrawal withdrawal;
     private final QueueConflicts conflicts;
     private final CommitProbe probe;
+    private final FoundingBarrier founding;
     private volatile Supplier<String> plugIn = () -> "";
     private volatile boolean hasPlugInStarted;
 
@@ -31,13 +32,15 @@ final class MemberReadiness {
             RetainedSync retained,
             Withdrawal withdrawal,
             QueueConflicts conflicts,
-            CommitProbe probe) {
+            CommitProbe probe,
+            FoundingBarrier founding) {
         this.thread = thread;
         this.state = state;
         this.retained = retained;
         this.withdrawal = withdrawal;
         this.conflicts = conflicts;
         this.probe = probe;
+        this.founding = founding;
     }
 
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
@@ -51,7 +54,7 @@ final class MemberReadiness {
         if (state.member() != ref) {
             return;
         }
-        if (retained.isWhole()) {
+        if (founding.tryOpen() && retained.isWhole()) {
             LOG.info("Node {} is a member of the cluster, incarnation {}", ref.id(), ref.incarnation());
             log.inUse();
         } else {
@@ -70,10 +73,10 @@ final class MemberReadiness {
             } else if (membership instanceof Membership.Waiting) {
                 return hasPlugInStarted
                         ? "this node is waiting for its cluster"
-                        : "the cluster plug-in has not started";
+                        : "the cluster plug-in has not started" + remedy();
             }
-            return membership.hasLeft() && state.settings().drainsOnStop()
-                    ? "this node has left the cluster, and refuses clients because on_stop is \"drain\""
+            return membership.hasLeft() && state.belongsToCluster()
+                    ? "this node has left the cluster, and refuses clients" + remedy()
                     : "";
         } else if (!withdrawal.isServing()) {
             return withdrawal.trouble();
@@ -88,12 +91,22 @@ final class MemberReadiness {
         };
     }
 
+    private String remedy() {
+        return state.belongsToCluster()
+                ? ". Start rmqtt-cluster-raft. To make this member a standalone broker instead, delete "
+                        + state.marks().location(MembershipMarks.Mark.MEMBER) + " and restart it without that plug-in"
+                : "";
+    }
+
     private String memberTrouble(CommandLog log) {
         if (probe.isStalled()) {
             long leader = log.status().leaderId();
             return leader == 0
                     ? "no leader is elected"
                     : "the leader, node " + leader + ", has committed no command of this node for 10 s";
+        }
+        if (founding.isClosed()) {
+            return founding.trouble();
         }
         return retained.wasWhole() ? "" : "retained messages are still being replicated from other nodes";
     }

@@ -16,6 +16,10 @@ final class MemberState {
     private volatile Membership membership = new Membership.Standalone(false);
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
     private volatile @Nullable CommandLog log;
+    private volatile MembershipMarks marks = MembershipMarks.inMemory();
+
+    /** The plug-in has been stopped on a member, whose routing table has not been current since. */
+    private volatile boolean isSuspended;
 
     MemberState(StateReplica replica) {
         this.replica = replica;
@@ -49,6 +53,31 @@ final class MemberState {
 
     boolean isInCluster() {
         return membership.isInCluster();
+    }
+
+    MembershipMarks marks() {
+        return marks;
+    }
+
+    void useMarks(MembershipMarks newMarks) {
+        marks = newMarks;
+    }
+
+    /** Whether the node has joined a cluster, and no operator has made it standalone since. */
+    boolean belongsToCluster() {
+        return marks.has(MembershipMarks.Mark.MEMBER);
+    }
+
+    void setBelongsToCluster(boolean belongs) {
+        var unused = marks.set(MembershipMarks.Mark.MEMBER, belongs);
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
+    void setSuspended(boolean newIsSuspended) {
+        isSuspended = newIsSuspended;
     }
 
     ClusterSettings settings() {

@@ -38,6 +38,7 @@ record PeerDispatcher(
         UnreplicatedData unreplicated,
         CapacityMonitor capacityMonitor,
         Finalizer finalizer,
+        FoundingBarrier founding,
         UnconfirmedDisconnects disconnects,
         StateReplica replica,
         Counters counters)
@@ -116,6 +117,7 @@ record PeerDispatcher(
         retained.onHeartbeat(fromNode, heartbeat);
         unreplicated.onHeartbeat(fromNode, heartbeat);
         finalizer.onHeartbeat(fromNode, heartbeat);
+        founding.onHeartbeat(fromNode, heartbeat);
         disconnects.confirm(from, applied);
         if (replica.contradicts(heartbeat.getDigestIndex(), heartbeat.getDigest())) {
             counters.add(Counter.STATE_MISMATCH);

@@ -97,6 +97,10 @@ record StateSwitch(
         clock.forgetPeers();
         standalone.open();
         memberState.transition(now -> new Membership.Standalone(now.hasLeft()));
-        LOG.info("Node {} continues in standalone mode", inboxes.replicas().ownNode());
+        LOG.info(
+                memberState.belongsToCluster()
+                        ? "Node {} has left the cluster, and refuses clients"
+                        : "Node {} continues in standalone mode",
+                inboxes.replicas().ownNode());
     }
 }

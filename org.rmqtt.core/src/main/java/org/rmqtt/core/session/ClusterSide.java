@@ -20,6 +20,12 @@ public final class ClusterSide {
         void whenApplied(long index, SessionLoop loop, Runnable then);
     }
 
+    /** Keeps clients out while the cluster may have sessions that this node does not know. */
+    public interface ClientGate {
+        /** Why a client is refused, or an empty string. {@code isSessionUnknown} if it resumes a session that this node lacks. */
+        String refusal(boolean isSessionUnknown);
+    }
+
     private static final long HANDOVER_MILLIS = 10_000;
 
     /** A node that has been without its cluster for so long is not just being updated. */
@@ -39,6 +45,8 @@ public final class ClusterSide {
     private volatile LongSupplier appliedIndex = () -> 0;
     private volatile LongPredicate appliedEverywhere = index -> true;
     private volatile BooleanSupplier catchUp = () -> false;
+    private volatile BooleanSupplier hasAllRoutes = () -> true;
+    private volatile ClientGate gate = isSessionUnknown -> "";
 
     /** No cluster yet. */
     public ClusterSide(Environment env) {
@@ -114,6 +122,24 @@ public final class ClusterSide {
         appliedEverywhere = newAppliedEverywhere;
         appliedIndex = newAppliedIndex;
         catchUp = newCatchUp;
+    }
+
+    /** Sets the source of {@link #hasAllRoutes}. */
+    public void checkRoutesWith(BooleanSupplier newHasAllRoutes) {
+        hasAllRoutes = newHasAllRoutes;
+    }
+
+    /** Whether this node learns of all subscribers of its cluster. If not, it must acknowledge no new message. */
+    public boolean hasAllRoutes() {
+        return hasAllRoutes.getAsBoolean();
+    }
+
+    public void setGate(ClientGate newGate) {
+        gate = newGate;
+    }
+
+    public ClientGate gate() {
+        return gate;
     }
 
     /** A connection is about to claim its client id. */

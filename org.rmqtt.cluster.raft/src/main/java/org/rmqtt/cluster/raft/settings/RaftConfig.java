@@ -357,16 +357,19 @@ public @interface RaftConfig {
     /** Read by the core. */
     @AttributeDefinition(
             name = "Clients when the plug-in stops",
-            description = "What happens to clients when this plug-in is stopped. With `keep` they stay on this node, "
-                    + "which leaves the cluster. With `drain` they are sent to other nodes.")
+            description =
+                    "What happens when this plug-in has been stopped for `stop_grace_period`. With `drain`, the node "
+                            + "disconnects and refuses clients. With `keep`, it becomes a standalone broker with its clients, "
+                            + "and what it acknowledges no longer reaches the cluster's subscribers.")
     @Takes(words = {"keep", "drain"})
-    String on__stop() default "keep";
+    String on__stop() default "drain";
 
     /** Read by the core. */
     @AttributeDefinition(
-            name = "Grace period of a stopped bundle",
-            description = "How long the node stays a member after the plug-in's bundle is stopped, before `on_stop` "
-                    + "applies. Unloading the plug-in or removing it from `plugins.default_startups` acts at once.")
+            name = "Grace period of a stopped plug-in",
+            description =
+                    "How long the node stays a member after this plug-in is stopped, before `on_stop` applies. Its "
+                            + "clients stay connected meanwhile, and their QoS 1 and 2 messages wait.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "24h")
     String stop__grace__period() default "5m";
 

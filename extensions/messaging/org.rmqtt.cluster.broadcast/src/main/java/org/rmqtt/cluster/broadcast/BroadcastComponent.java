@@ -5,6 +5,7 @@ import static org.rmqtt.api.config.ConfigValues.parseDuration;
 import static org.rmqtt.api.config.ConfigValues.parseSize;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,9 @@ public final class BroadcastComponent implements Readiness {
     private static final Logger LOG = LoggerFactory.getLogger(BroadcastComponent.class);
     private static final Settings CHECK = new Settings("org.rmqtt.cluster.broadcast");
     private static final String RAFT = "rmqtt-cluster-raft";
+
+    /** The maximum age is also the Session Expiry Interval of the queue, where this value means never [MQTT5-3.1.2-23]. */
+    private static final Duration NEVER = Duration.ofSeconds(0xFFFF_FFFFL);
 
     private final BundleContext context;
     private final long nodeId;
@@ -135,8 +139,8 @@ public final class BroadcastComponent implements Readiness {
                         config.on__absent__session().equals("refuse"),
                         config.node__grpc__batch__size(),
                         config.queue_max__messages(),
-                        parseSize(config.queue_max__size()),
-                        parseDuration(config.queue_max__age()),
+                        config.queue_max__size().isEmpty() ? Long.MAX_VALUE : parseSize(config.queue_max__size()),
+                        config.queue_max__age().isEmpty() ? NEVER : parseDuration(config.queue_max__age()),
                         parseSize(config.bulk__transfer__rate())));
     }
 

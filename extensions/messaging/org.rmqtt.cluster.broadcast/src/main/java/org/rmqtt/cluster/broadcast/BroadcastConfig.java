@@ -54,24 +54,32 @@ import org.rmqtt.api.config.Takes;
 
     @AttributeDefinition(
             name = "on_absent_session",
-            description = "What happens to a client whose session is on an unreachable node: `begin` starts a new "
-                    + "session, `refuse` rejects the connection.")
+            description = "What happens to a client whose session may be on an unreachable node: `refuse` rejects the "
+                    + "connection. `begin` starts a new session, and the old one is discarded with its messages.")
     @Takes(words = {"begin", "refuse"})
-    String on__absent__session() default "begin";
+    String on__absent__session() default "refuse";
 
-    @AttributeDefinition(name = "queue.max_messages", description = "Maximum number of messages queued for one node.")
+    @AttributeDefinition(
+            name = "queue.max_messages",
+            description =
+                    "Maximum number of messages queued for one node. Beyond it, the oldest are dropped. The default means no limit.")
     @Takes(from = "1")
-    int queue_max__messages() default 1000000;
+    int queue_max__messages() default Integer.MAX_VALUE;
 
     @AttributeDefinition(
             name = "queue.max_size",
-            description = "Maximum total size of the messages queued for one node.")
+            description =
+                    "Maximum total size of the messages queued for one node. Beyond it, the oldest are dropped. Unset, there is no limit.",
+            required = false)
     @Takes(value = Takes.Form.SIZE, from = "1MB", to = "1000GB")
-    String queue_max__size() default "1GB";
+    String queue_max__size() default "";
 
-    @AttributeDefinition(name = "queue.max_age", description = "Maximum time that a message stays queued for a node.")
+    @AttributeDefinition(
+            name = "queue.max_age",
+            description = "Maximum time that a message stays queued for a node. Unset, there is no limit.",
+            required = false)
     @Takes(value = Takes.Form.DURATION, from = "1m", to = "365d")
-    String queue_max__age() default "1d";
+    String queue_max__age() default "";
 
     @AttributeDefinition(
             name = "bulk_transfer_rate",

@@ -20,7 +20,7 @@ import org.rmqtt.http.api.node.NodeQueries;
 /** The plug-ins of single nodes, by RMQTT's paths. */
 public record PluginEndpoints(NodeQueries queries, ClusterChanges changes) {
     private static final String LEFT_CLUSTER =
-            "The node leaves its cluster. Its clients cannot exchange messages with other nodes until the plug-in is started again";
+            "The publishers of the node wait until the plug-in is started again. After stop_grace_period, the node leaves its cluster";
 
     private static void add(
             List<Endpoint> all, String method, String path, String name, String description, Endpoint.Handler handler) {
