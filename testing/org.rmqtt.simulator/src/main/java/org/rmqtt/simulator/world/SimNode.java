@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.time.SteadyClock;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.cluster.LevelStore;
+import org.rmqtt.core.cluster.MembershipMarks;
 import org.rmqtt.core.env.ClockCheckpoint;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.recovery.JournalSupervisor;
@@ -44,6 +45,7 @@ public final class SimNode {
     private int rollbackLevel = BrokerState.ROLLBACK_LEVEL;
     private Duration finalizeAfter = Duration.ZERO;
     private long connectionNumberLimit;
+    private final MembershipMarks marks = MembershipMarks.inMemory();
 
     /** When the node last had its storage plug-in unloaded, in milliseconds; -1 if it never had. */
     private long lastWithoutStorage = -1;
@@ -90,6 +92,7 @@ public final class SimNode {
             broker.memory().setLimit(cluster.settings().memoryBytes());
             broker.connectionNumbers().restore(connectionNumberLimit, limit -> connectionNumberLimit = limit);
             cluster.onNewBroker(SimNode.this);
+            broker.cluster().useMarks(marks);
             broker.cluster().zone().set(zone);
             broker.cluster()
                     .disks()
@@ -369,8 +372,14 @@ public final class SimNode {
         start(cluster.settings().isStandalone());
     }
 
-    /** The same without the cluster plug-in. */
+    /** The same without the cluster plug-in, after the operator has deleted the file {@code cluster-member}. */
     public void startStandalone() {
+        var unused = marks.set(MembershipMarks.Mark.MEMBER, false);
+        start(true);
+    }
+
+    /** The same with that file in place. */
+    public void startWithoutPlugin() {
         start(true);
     }
 
