@@ -47,6 +47,7 @@ class SharedConfigIT {
     static void start() throws IOException {
         nodes = new ClusterNodes(directory, 3)
                 .withoutFailureDetection()
+                .detachingOnStop()
                 .brokerKey("listener.tcp.external.session_takeover", "'refuse'")
                 .brokerKey(
                         "plugins.default_startups",

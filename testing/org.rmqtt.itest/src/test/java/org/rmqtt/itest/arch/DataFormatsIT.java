@@ -16,7 +16,7 @@ import org.rmqtt.test.support.SourceTree;
 
 /** What a rollback relies on: the table of formats, and the list of new keys. */
 class DataFormatsIT {
-    /** They write for other programs, write what lives no longer than a process or a build, or copy bytes that another class defines. */
+    /** They write for other programs, write what lives no longer than a process or a build, create empty files, or copy bytes that another class defines. */
     private static final List<String> NO_FORMAT = List.of(
             "RecordSizeLimit",
             "SqlLink",
@@ -24,6 +24,7 @@ class DataFormatsIT {
             "ImportedJournal",
             "FileSender",
             "OwnerFile",
+            "MembershipFiles",
             "WholeFile",
             "OperatorRequests",
             "ClusterRequest",

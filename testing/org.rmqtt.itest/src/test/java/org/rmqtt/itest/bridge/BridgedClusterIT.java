@@ -65,6 +65,7 @@ class BridgedClusterIT {
                             "plugins.default_startups",
                             "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-bridge-egress-mqtt', 'rmqtt-bridge-ingress-mqtt']")
                     .brokerKey("listener.tcp.external.max_inflight", "256")
+                    .detachingOnStop()
                     .startAll();
             for (String topic : List.of("out", "each", "apart")) {
                 Numbers.collect(far.port(), topic);

@@ -167,6 +167,7 @@ class LinkedClusterIT {
                         "plugins.default_startups",
                         "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-link', 'rmqtt-retainer']")
                 .brokerKey("listener.tcp.external.max_inflight", "256")
+                .detachingOnStop()
                 .brokerKey("listener.tcp.external.max_mqueue_len", "100000")
                 .startAll();
         site.builder()

@@ -60,7 +60,7 @@ class DisasterIT {
 
     @Test
     @Tag("soak")
-    void aBackUpBringsSessionsBackAndKeepsThoseThatAreConnected() throws Exception {
+    void aRestoreDisconnectsClientsAndBringsSessionsBack() throws Exception {
         nodes = new ClusterNodes(directory, 1).startAll();
         String backup = directory.resolve("backup").toString();
         try (Client kept = Client.durable("kept", nodes.port(1))) {
@@ -75,7 +75,9 @@ class DisasterIT {
             nodes.mark(1);
             untilItSays("is now the only member of cluster", "restore", backup);
             nodes.awaitMember(1);
-            assertThat(kept.stayedConnected()).isTrue();
+            kept.awaitDisconnected();
+        }
+        try (Client kept = Client.durable("kept", nodes.port(1))) {
             kept.publish("kept/1", "here", 1);
             assertThat(kept.next()).isEqualTo("kept/1=here");
             kept.publish("lost/1", "queued", 1);

@@ -55,6 +55,7 @@ class OutageIT {
     void aNodeWithoutAQuorumGoesOnAloneWhenThePlugInStops() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .key("try_lock_timeout", "\"50ms\"")
+                .detachingOnStop()
                 .startAll();
         try (Client client = Client.durable("alone", nodes.port(1))) {
             nodes.kill(2);

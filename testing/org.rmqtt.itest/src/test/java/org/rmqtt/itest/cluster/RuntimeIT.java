@@ -37,6 +37,7 @@ class RuntimeIT {
         nodes = new ClusterNodes(directory, 3)
                 .withoutFailureDetection()
                 .standAlone()
+                .detachingOnStop()
                 .startAll();
     }
 
@@ -175,7 +176,7 @@ class RuntimeIT {
             nodes.mark(1);
             nodes.stopPlugin(1);
             subscriber.awaitDisconnected();
-            nodes.await(1, "continues in standalone mode");
+            nodes.await(1, "has left the cluster, and refuses clients");
             publisher.publish("t", "meanwhile", 1);
             try (RawClient refused = new RawClient(nodes.port(1))) {
                 refused.send(0x10, RawClient.connectBody5("early", true));

@@ -30,7 +30,7 @@ class UpdateIT {
     private static final String RAFT = "org.rmqtt.cluster.raft";
     private static final String GRPC = "org.rmqtt.cluster.grpc";
     private static final String KEEPS = "remains a cluster member";
-    private static final String ALONE = "continues in standalone mode";
+    private static final String DRAINED = "has left the cluster, and refuses clients";
 
     private static ClusterNodes nodes;
 
@@ -168,22 +168,31 @@ class UpdateIT {
     }
 
     @Test
-    void aNodeLeavesAfterTheGracePeriodOrWhenThePlugInIsUnlisted() throws Exception {
+    void aNodeKeepsItsClientsForTheGracePeriodAndThenDrains() throws Exception {
         setGrace("1s");
         for (String bundle : List.of(RAFT, GRPC)) {
-            console(1, bundle, "stop");
-            nodes.await(1, ALONE);
+            try (Client drained = Client.clean("drained", nodes.port(1))) {
+                console(1, bundle, "stop");
+                drained.awaitDisconnected();
+            }
+            nodes.await(1, DRAINED);
             console(1, bundle, "start");
             nodes.awaitMember(1);
         }
         setGrace("1h");
-        console(1, RAFT, "stop");
-        nodes.await(1, KEEPS);
-        nodes.stopPlugin(1);
-        nodes.await(1, ALONE);
-        Client.clean("lonely", nodes.port(1)).close();
-        nodes.startPlugin(1);
-        nodes.awaitMember(1);
+        try (Client stays = Client.clean("stays", nodes.port(1));
+                Client there = Client.durable("elsewhere", nodes.port(2))) {
+            there.subscribe("unlisted", 1);
+            nodes.stopPlugin(1);
+            nodes.await(1, KEEPS);
+            CompletableFuture<?> sent = stays.send("unlisted", "1", 1, false);
+            nodes.startPlugin(1);
+            nodes.awaitMember(1);
+
+            sent.get(1, TimeUnit.MINUTES);
+            assertThat(there.next()).isEqualTo("unlisted=1");
+            assertThat(stays.stayedConnected()).isTrue();
+        }
     }
 
     private static void setGrace(String duration) throws Exception {

@@ -120,8 +120,7 @@ class KarafClusterIT {
             karaf.start();
             karaf.provision(List.of("rmqtt-cluster-raft", "rmqtt-http"));
         }
-        // With the default, keep, the node would run standalone, and by design miss the cluster's messages.
-        String raft = Terminal.localized(ContainerGuide.block("raft_peer_addrs"), ports) + "on_stop = drain\n";
+        String raft = Terminal.localized(ContainerGuide.block("raft_peer_addrs"), ports) + "stop_grace_period = 0s\n";
         for (Karaf karaf : nodes) {
             karaf.write("etc/org.rmqtt.cluster.raft.cfg", raft + (karaf.equals(node(1)) ? "raft.priority = 50\n" : ""));
         }

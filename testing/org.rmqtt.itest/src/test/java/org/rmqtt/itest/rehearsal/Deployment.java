@@ -15,7 +15,7 @@ enum Deployment {
         return this != DEB;
     }
 
-    /** Whether it has discovery, its secret in the environment, and {@code on_stop = "drain"}. */
+    /** Whether it has discovery, and its secret in the environment. */
     boolean isContainer() {
         return this == COMPOSE || this == HELM;
     }

@@ -82,14 +82,13 @@ final class PluginSteps {
         });
     }
 
-    /** With {@code on_stop = "drain"}. */
+    /** The plug-in is back within the grace period. */
     static void unloadCluster(Stage stage) throws Exception {
         Node node = stage.anyNode();
         String plugin = "/plugins/" + node.id() + "/" + Production.RAFT;
         stage.bystander().during(node, () -> {
             node.call("PUT", plugin + "/unload", null);
             assertNotReady(node);
-            stage.fleet().checkDelivery();
             node.call("PUT", plugin + "/load", null);
             Site.awaitReplicated(node);
         });

@@ -183,6 +183,7 @@ class SwapIT {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)
                         .withoutFailureDetection()
                         .standAlone()
+                        .detachingOnStop()
                         .startAll();
                 NumberedTraffic numbers = new NumberedTraffic(nodes.port(1))) {
             nodes.startPlugin(2);

@@ -28,7 +28,8 @@ record SwapPlan(String bundle, String toml, String change) {
      */
     static Map<String, SwapPlan> all(String http, String mqtt, String dead) throws IOException {
         String node = "node_grpc_addrs = ['1@127.0.0.1:" + BrokerProcess.freePort() + "']\n";
-        String raft = node + "raft_peer_addrs = ['1@127.0.0.1:" + BrokerProcess.freePort() + "']\n";
+        String raft = node + "raft_peer_addrs = ['1@127.0.0.1:" + BrokerProcess.freePort() + "']\n"
+                + "on_stop = 'keep'\nstop_grace_period = '0s'\n";
         Map<String, SwapPlan> plans = new TreeMap<>();
         plans.put("rmqtt-counter", new SwapPlan(null, "", ""));
         plans.put("rmqtt-retainer", new SwapPlan(null, "", "max_retained_messages = %d"));

@@ -19,8 +19,7 @@ class BroadcastMigrationTest extends BroadcastScenario {
         publish(publisher, "t", "1");
         // node 1 needs a second voter for a quorum
         leave(3);
-        cluster.node(3).startPlugin();
-        join(1);
+        found(node -> cluster.node(node).startPlugin(), 3L, 1L);
         publish(publisher, "t", "2");
         assertThat(subscriber.received()).isEmpty();
         assertThat(cluster.log().state().client(InnerIds.link(1, 2))).isNotNull();

@@ -26,6 +26,9 @@ abstract class BroadcastScenario extends ClusterScenario {
     private static final Broadcast.Terms TERMS =
             new Broadcast.Terms("test", Duration.ofSeconds(30), false, 8, 100_000, 1L << 30, Duration.ofDays(1));
 
+    /** Those with which nodes join. */
+    Broadcast.Terms terms = TERMS;
+
     private final Map<Long, Port> ports = new TreeMap<>();
 
     /** Whether frames are lost without notice. */
@@ -48,7 +51,7 @@ abstract class BroadcastScenario extends ClusterScenario {
         cluster.nodes().forEach(SimNode::startStandalone);
         cluster.start();
         List<Long> nodes = List.of(1L, 2L, 3L);
-        nodes.forEach(node -> broadcast(node).join(ports.computeIfAbsent(node, Port::new), TERMS));
+        nodes.forEach(node -> broadcast(node).join(ports.computeIfAbsent(node, Port::new), terms));
         ports.values().forEach(port -> port.peers().forEach(port::reconnect));
         until(
                 "all nodes have met",
@@ -69,13 +72,36 @@ abstract class BroadcastScenario extends ClusterScenario {
 
     final void heal(long one, long other) {
         partitions.remove(Set.of(one, other));
-        ports.get(one).reconnect(other);
-        ports.get(other).reconnect(one);
+        if (ports.containsKey(one) && ports.containsKey(other)) {
+            ports.get(one).reconnect(other);
+            ports.get(other).reconnect(one);
+        }
     }
 
     final void leave(long node) {
         broadcast(node).leave();
         ports.remove(node);
+    }
+
+    /** Starts the plug-in of a running node. */
+    final void enter(long node) {
+        Port port = new Port(node);
+        ports.put(node, port);
+        broadcast(node).join(port, terms);
+        port.peers().forEach(peer -> heal(node, peer));
+        settle();
+    }
+
+    /** Shuts a node down gracefully. */
+    final void stop(long node) {
+        leave(node);
+        terminate(node);
+    }
+
+    /** Starts a process without the plug-in. */
+    final void boot(long node) {
+        cluster.node(node).startStandalone();
+        until("node " + node + " is ready", cluster.node(node)::isReady);
     }
 
     final BroadcastNode broadcast(long node) {

@@ -3,9 +3,11 @@ package org.rmqtt.simulator.scenario;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -129,9 +131,29 @@ abstract class ClusterScenario {
     /** Starts the cluster plug-in of a node, and waits until the node is a member. */
     final void join(long node) {
         cluster.node(node).startPlugin();
+        awaitService(node);
+    }
+
+    /** Waits until a node is a member that admits clients. */
+    final void awaitService(long node) {
         until(
-                "node " + node + " is a member",
-                () -> cluster.node(node).isReady() && broker(node).cluster().isMember());
+                "node " + node + " serves its cluster",
+                () -> cluster.node(node).isReady()
+                        && broker(node).cluster().isMember()
+                        && broker(node).cluster().isSettled());
+    }
+
+    /** These nodes found the cluster with the plug-in that the action starts. The others are added afterwards. */
+    final void found(LongConsumer start, Long... founders) {
+        cluster.log().setMembers(founders);
+        List.of(founders).forEach(start::accept);
+        List.of(founders).forEach(this::awaitService);
+        cluster.nodes().forEach(node -> cluster.log().addMember(node.id()));
+    }
+
+    /** The same with new processes. */
+    final void found(Long... founders) {
+        found(node -> cluster.node(node).start(), founders);
     }
 
     /** The incarnation of a node in the committed state; null if it is down. */

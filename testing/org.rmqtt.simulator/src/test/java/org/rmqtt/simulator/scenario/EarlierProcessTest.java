@@ -62,10 +62,7 @@ class EarlierProcessTest extends ScriptedScenario {
         subscribers(List.of("known", "unknown", "back"), 3);
         cluster.node(3).kill();
 
-        List.of(1L, 2L).forEach(node -> cluster.node(node).start());
-        until(
-                "the cluster is ready",
-                () -> cluster.node(1).isReady() && cluster.node(2).isReady());
+        found(1L, 2L);
         subscribers(List.of("known", "back"), 1);
         restartStandalone(3);
         beginMove("back", 3);

@@ -66,11 +66,21 @@ class GrowAndShrinkTest extends ClusterScenario {
                 .forEach(process -> process.suspendUntilOffset(elapsedMillis));
     }
 
-    /** Nodes 2 and 3 have been a cluster for a while when node 1 starts with the plug-in. */
+    /** Nodes 2 and 3 have been waiting for a while when node 1 starts with the plug-in. */
     private void grow() {
         terminate(1);
         pass(2 * DAY_MILLIS);
         start(2, 3);
+        cluster.scheduler().runFor(15_000);
+        start(1);
+        until("node 1 has registered", () -> incarnation(1) != null);
+    }
+
+    /** The same, but node 1 is no founder, so the others serve clients while it joins. */
+    private void joinRunningCluster() {
+        terminate(1);
+        pass(2 * DAY_MILLIS);
+        found(this::start, 2L, 3L);
         cluster.scheduler().runFor(15_000);
         start(1);
         until("node 1 has registered", () -> incarnation(1) != null);
@@ -170,7 +180,7 @@ class GrowAndShrinkTest extends ClusterScenario {
     void aCrashRightAfterTheImportLosesNothing(int outageMillis) {
         runAlone(1);
         storeEverything();
-        grow();
+        joinRunningCluster();
         until("the sessions are imported", () -> cluster.log().state().client("sleeper") != null);
         cluster.node(1).losePower();
         cluster.scheduler().runFor(outageMillis);
@@ -365,7 +375,7 @@ class GrowAndShrinkTest extends ClusterScenario {
     void oldMessagesAreReplicatedWhilePublishersKeepTheDigestsDifferent() {
         runAlone(1);
         retain(1, "r/old", "old");
-        grow();
+        joinRunningCluster();
         publishForever(clean("busy", 2));
         awaitReplicated(2);
         assertThat(retained(2)).containsExactly("r/old");

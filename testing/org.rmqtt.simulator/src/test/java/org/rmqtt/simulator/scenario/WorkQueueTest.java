@@ -499,8 +499,7 @@ class WorkQueueTest extends ClusterScenario {
     void whatANodeHasQueuedAloneReachesWorkersOfOtherNodesAfterItJoins() {
         queues = new SimQueues(create(1, SimCluster.Settings.of(3)), properties("order_by", "topic"));
         cluster.node(1).startStandalone();
-        cluster.node(2).start();
-        cluster.node(3).start();
+        found(2L, 3L);
         until("all are ready", () -> cluster.nodes().stream().allMatch(SimNode::isReady));
         publisher = persistent("publisher", 1);
         publish("q/a", 0, 3);
