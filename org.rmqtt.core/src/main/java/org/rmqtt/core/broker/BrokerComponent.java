@@ -48,6 +48,7 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.EventsHolder;
 import org.rmqtt.core.plugin.HooksHolder;
 import org.rmqtt.core.plugin.LoopWatchdog;
+import org.rmqtt.core.session.PersistentDrops;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -189,6 +190,7 @@ public final class BrokerComponent {
     private final NettyLoops loops;
     private final Broker broker;
     private final ClockFile clockFile;
+    private final PersistentDrops drops;
     private final IndexRebuilder rebuilder;
     private final BusyCheck busy;
     private final RuntimeService runtime;
@@ -217,6 +219,8 @@ public final class BrokerComponent {
         }
         broker = new Broker(clock, config.id(), loops, indexes.latest());
         broker.persistClockTo(clockFile::persist);
+        drops = new PersistentDrops(clock, broker.registry(), dataDir);
+        drops.start();
         rebuilder = new IndexRebuilder(broker);
         indexes.listen(rebuilder::use);
         StartupHeapGuard.start(broker::isStarting, broker.journal().storeSize());
@@ -325,6 +329,7 @@ public final class BrokerComponent {
         registrations.forEach(ServiceRegistration::unregister);
         rebuilder.close();
         broker.close();
+        drops.close();
         clockFile.close();
         watchdog.shutdown();
         levelWriter.shutdown();

@@ -26,6 +26,7 @@ import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.plugin.EventsHolder;
 import org.rmqtt.core.plugin.HooksHolder;
 import org.rmqtt.core.plugin.LoopWatchdog;
+import org.rmqtt.core.session.PersistentDrops;
 
 /** The core without the framework, for a program that has the broker as a library. */
 public final class PlainBroker implements AutoCloseable {
@@ -40,6 +41,7 @@ public final class PlainBroker implements AutoCloseable {
     private Journal journal;
     private ClockFile clockFile;
     private LevelFile levelFile;
+    private PersistentDrops drops;
 
     /** A node that takes no clients before {@link #begin}. */
     public PlainBroker(int loopCount, TopicIndexes indexes) {
@@ -88,11 +90,12 @@ public final class PlainBroker implements AutoCloseable {
     }
 
     /**
-     * Reads the level and the broker time from a directory, before anything is recovered. The time is not restored while another broker
+     * Reads the level, the broker time and the drop records from a directory, before anything is recovered. The time is not restored while another broker
      * uses the clock. Nothing is written before {@link #begin}, when the storage has created and locked its directory.
      */
     public void restoreClock(Path directory) {
         clockFile = new ClockFile(directory, clock);
+        drops = new PersistentDrops(clock, broker.registry(), directory);
         Executor writer = task -> {
             var unused = begun.thenRunAsync(task, clockFile.writer());
         };
@@ -108,6 +111,7 @@ public final class PlainBroker implements AutoCloseable {
         RUNNING.add(this);
         if (clockFile != null) {
             begun.complete(null);
+            drops.start();
             // first, because raising the level makes the file count
             broker.persistClockTo(clockFile::persist);
             broker.cluster().finalizer().setDelay(ConfigValues.parseDuration(Finalizer.DEFAULT_DELAY));
@@ -141,6 +145,7 @@ public final class PlainBroker implements AutoCloseable {
         }
         broker.close();
         if (clockFile != null) {
+            drops.close();
             clockFile.close();
         }
         RUNNING.remove(this);

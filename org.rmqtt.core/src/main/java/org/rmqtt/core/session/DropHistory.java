@@ -8,11 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.DropView;
 
 /**
- * The drops of sessions that have ended or left this node. When it is full, the cause that uses most memory loses its oldest record, so
+ * The drops of sessions that have ended or left this node, and all drops of earlier processes. When it is full, the cause that uses most memory loses its oldest record, so
  * that frequent causes do not displace rare ones. Thread-safe.
  */
 public final class DropHistory {
@@ -21,6 +22,10 @@ public final class DropHistory {
 
     private final Map<DropCause, Records> byCause = new EnumMap<>(DropCause.class);
     private long bytes;
+    private final AtomicBoolean isChanged = new AtomicBoolean();
+
+    /** The drops of one client that have one cause. */
+    record Row(String clientId, DropCause cause, DropTally tally) {}
 
     private static final class Records {
         /** The oldest first. */
@@ -44,6 +49,27 @@ public final class DropHistory {
             Records largest = Collections.max(byCause.values(), Comparator.comparingLong(each -> each.bytes));
             remove(largest, largest.byClient.keySet().iterator().next());
         }
+        markChanged();
+    }
+
+    /** Notes a drop, which may be that of a current session. */
+    void markChanged() {
+        if (!isChanged.get()) {
+            isChanged.set(true);
+        }
+    }
+
+    /** Whether there has been a drop since the last call. */
+    boolean pollChanged() {
+        return isChanged.getAndSet(false);
+    }
+
+    /** All records; those of one cause with the oldest first. */
+    synchronized List<Row> rows() {
+        List<Row> rows = new ArrayList<>();
+        byCause.forEach((cause, records) ->
+                records.byClient.forEach((clientId, tally) -> rows.add(new Row(clientId, cause, tally))));
+        return rows;
     }
 
     private @Nullable DropTally remove(Records records, String clientId) {

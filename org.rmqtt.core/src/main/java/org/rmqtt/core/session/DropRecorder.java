@@ -78,6 +78,8 @@ public final class DropRecorder {
         session.drops().add(cause, tally);
         if (session.isEnded()) {
             services.registry().drops().add(session.clientId(), cause, tally);
+        } else {
+            services.registry().drops().markChanged();
         }
     }
 

@@ -50,7 +50,7 @@ public final class Session extends MergingRecipient implements LocalClient {
     private final ConnectionHistory history;
     private EarlierMessages earlier;
     private RewrittenFilters rewritten;
-    private SessionDrops drops;
+    private volatile SessionDrops drops;
     private DropCause endCause = DropCause.SESSION_ENDED;
     private DelayedInbox delayed;
     private volatile long epoch;
@@ -408,7 +408,7 @@ public final class Session extends MergingRecipient implements LocalClient {
         return drops;
     }
 
-    /** Empty once the session has ended, when the {@link DropHistory} has them. */
+    /** Empty once the session has ended, when the {@link DropHistory} has them; any thread. */
     Map<DropCause, DropTally> currentDrops() {
         return drops == null || isEnded() ? Map.of() : drops.tallies();
     }

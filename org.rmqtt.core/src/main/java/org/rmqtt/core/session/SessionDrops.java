@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What one session has lost, and why. Confined to its loop, so that a drop takes no lock. */
+/** What one session has lost, and why. Written on its loop; {@link #tallies} may be read on any thread. */
 final class SessionDrops {
     private final Map<DropCause, DropTally> tallies = new EnumMap<>(DropCause.class);
     private final Set<DropCause> logged = EnumSet.noneOf(DropCause.class);
@@ -18,11 +18,12 @@ final class SessionDrops {
         logged.add(cause);
     }
 
-    void add(DropCause cause, DropTally more) {
+    synchronized void add(DropCause cause, DropTally more) {
         tallies.merge(cause, more, DropTally::plus);
     }
 
-    Map<DropCause, DropTally> tallies() {
-        return tallies;
+    /** A copy. */
+    synchronized Map<DropCause, DropTally> tallies() {
+        return new EnumMap<>(tallies);
     }
 }
