@@ -1,7 +1,9 @@
 package org.rmqtt.core.cluster.replication;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.journal.Journal;
@@ -50,6 +52,13 @@ public final class ReplicaJournal implements StoredReplicas {
     @Override
     public void restore(long inbox, RecordSet records) {
         store.restore(new Replica(null, inbox, 0, records));
+    }
+
+    /** How many records this node has for each inbox of which it is a follower. */
+    public Map<Long, Integer> recordCounts() {
+        Map<Long, Integer> counts = new HashMap<>();
+        store.held().forEach(replica -> counts.put(replica.id, replica.records.size()));
+        return counts;
     }
 
     /** The records of this node's replica of an inbox; empty if it has none. */
