@@ -143,15 +143,13 @@ public final class LinkedWrites {
                 refusal = quota == null ? limits.refusalOf(copy, old, true) : quota;
                 if (refusal == null) {
                     table.put(copy, old);
-                } else if (old != null) {
-                    table.removeSilently(copy.topic(), null);
                 }
             }
             newestCopyMillis = Math.max(newestCopyMillis, copy.createdMillis());
         }
-        if (isDeletion || refusal != null) {
+        if (isDeletion) {
             mirror.remove(copy.topic());
-        } else {
+        } else if (refusal == null) {
             mirror.store(copy);
         }
         if (refusal == null) {
