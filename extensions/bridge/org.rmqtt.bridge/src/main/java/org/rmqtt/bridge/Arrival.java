@@ -153,7 +153,7 @@ public final class Arrival {
                 payload,
                 qos,
                 retain,
-                getsExpiry ? its.withExpiry(expirySeconds) : its,
+                getsExpiry ? its.withExpiry(Math.min(MOST_SECONDS, expirySeconds + delay().toSeconds())) : its,
                 from,
                 BrokerTime.millis());
     }
