@@ -9,7 +9,7 @@ public final class DefaultPlugins {
     public static final List<String> OF_THE_CORE =
             List.of("rmqtt-counter", "rmqtt-retainer", "rmqtt-shared-subscription");
 
-    /** RMQTT's plug-in for delayed messages, which has no bundle here. Listing it sets {@code delayed_publish} on all listeners. */
+    /** RMQTT's plug-in for delayed messages, which has no bundle here. Listing it has no effect. */
     public static final String DELAYED = "rmqtt-delayed";
 
     /** Started before clients can connect: what they left behind has to be there, and the rules. */

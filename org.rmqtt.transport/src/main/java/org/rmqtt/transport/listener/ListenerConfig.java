@@ -526,9 +526,9 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "delayed_publish",
             description = "Whether delayed publishing with `$delayed/{seconds}/...` topics is enabled, including for "
-                    + "will messages.")
+                    + "will messages. If false, `$delayed/` is an ordinary topic prefix.")
     @Takes(change = NEW)
-    boolean delayed__publish() default false;
+    boolean delayed__publish() default true;
 
     /** Whether topics may have control characters and non-characters, which many clients do not take. */
     @AttributeDefinition(

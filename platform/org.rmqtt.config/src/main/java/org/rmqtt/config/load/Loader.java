@@ -527,8 +527,6 @@ public final class Loader {
         if (!named) {
             put(prefix + "tcp.external", "addr", EVERYWHERE, Source.DEFAULT);
         }
-        CorePlugins.listenerDefaults(Loaded.started(values, catalog))
-                .forEach((key, value) -> inherited.putIfAbsent(key, new Value(value, Source.DEFAULT, "", null)));
         values.forEach((pid, properties) -> {
             if (pid.startsWith(prefix)) {
                 inherited.forEach(properties::putIfAbsent);

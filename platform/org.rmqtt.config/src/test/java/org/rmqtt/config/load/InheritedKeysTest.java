@@ -63,12 +63,10 @@ class InheritedKeysTest {
     @Test
     void rmqttsPluginForDelayedMessagesSetsTheKeysOfTheCore() {
         plugins.put("rmqtt-delayed", List.of(TomlFile.parse("rmqtt-delayed.toml", "publish_max = 7")));
-        assertThat(listener(load(), "tcp.a")).doesNotContainKey("delayed_publish");
 
         Loaded loaded = load("plugins.default_startups = ['rmqtt-delayed']", "listener.tls.b.cert = 'both.pem'");
 
         assertThat(loaded.problems()).isEmpty();
-        assertThat(listener(loaded, "tcp.a")).containsEntry("delayed_publish", true);
         assertThat(loaded.properties().get("org.rmqtt.mqtt")).containsEntry("delayed_publish_max", 7);
     }
 

@@ -255,10 +255,10 @@ class LimitsIT {
         }
     }
 
-    /** Without delayed_publish it is a topic like others. */
+    /** With delayed_publish = false it is a topic like others. */
     @Test
     void aDelayedTopicIsATopicLikeOthersWhereItIsNotEnabled() throws IOException {
-        try (Peer peer = Peer.of(5, unique("delayed")).connect(port())) {
+        try (Peer peer = Peer.of(5, unique("delayed")).connect(port("qos1"))) {
             peer.subscribe("$delayed/1/" + topic, 1);
             peer.publish("$delayed/1/" + topic, 1, "m");
             assertThat(peer.take().topic()).isEqualTo("$delayed/1/" + topic);
