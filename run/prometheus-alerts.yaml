@@ -177,7 +177,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "RMQTT node {{ $labels.node }} has a nearly full store, which refuses its largest owners"
+          summary: "RMQTT node {{ $labels.node }} has a store that is filling up, and will refuse its largest owners"
           runbook: docs/guides/troubleshooting.md#space
 
       - alert: RmqttStorage

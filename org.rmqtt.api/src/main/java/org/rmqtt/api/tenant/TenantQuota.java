@@ -4,7 +4,7 @@ package org.rmqtt.api.tenant;
  * What all clients of a tenant may use together; 0 for no limit.
  *
  * @param maxSessions connected and offline sessions on one node; a CONNECT for a further one is refused with Quota exceeded
- * @param maxRetainedMessages in the whole cluster; a message for a further topic is delivered, but not retained
+ * @param maxRetainedMessages in the whole cluster; a message for a further topic is refused with Quota exceeded, or else not retained
  * @param maxPublishesPerSecond on one node; publishers are not read while the tenant exceeds it
  * @param maxRetainedBytes in the whole cluster; a message that would exceed it is refused with Quota exceeded, or else not retained
  * @param maxQueuedBytes of the messages that are queued for the tenant's sessions on one node, in memory or on disk

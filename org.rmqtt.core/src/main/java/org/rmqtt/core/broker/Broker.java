@@ -15,6 +15,8 @@ import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.broadcast.BroadcastNode;
@@ -122,6 +124,7 @@ public final class Broker implements AutoCloseable {
     private final Passage passage = new Passage();
     private final StateMeter stateMeter = new StateMeter(this);
     private final SpaceMonitor space;
+    private final SpaceAlarms spaceAlarms;
     private final SessionEviction eviction;
     private volatile boolean hasBegun;
     private volatile boolean closed;
@@ -219,6 +222,7 @@ public final class Broker implements AutoCloseable {
         limits.findWithdrawalWith(cluster::isWithdrawn);
         space = new SpaceMonitor(this);
         memory.setSpace(space);
+        spaceAlarms = new SpaceAlarms(this, space);
         eviction = new SessionEviction(this);
         limits.findSessionsWith(clientId -> routing.current().hasClient(clientId));
         loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
@@ -292,6 +296,10 @@ public final class Broker implements AutoCloseable {
         return space;
     }
 
+    SpaceAlarms spaceAlarms() {
+        return spaceAlarms;
+    }
+
     SessionEviction eviction() {
         return eviction;
     }
@@ -319,8 +327,11 @@ public final class Broker implements AutoCloseable {
     }
 
     private void publishDelayed(Message message, Runnable whenAccepted) {
-        Ticket ticket =
-                contexts.get(0).route(DelayedMessages.asPublished(message), 0).ticket();
+        Message published = DelayedMessages.asPublished(message);
+        // nothing has checked the space for a retained will or QoS 0 message
+        boolean isAdmitted =
+                message.qos() != QoS.AT_MOST_ONCE && message.origin().kind() != Origin.Kind.LASTWILL;
+        Ticket ticket = (isAdmitted ? contexts.get(0).routeAdmitted(published) : route(published)).ticket();
         delayedPacer.routed();
         if (ticket == null) {
             whenAccepted.run();

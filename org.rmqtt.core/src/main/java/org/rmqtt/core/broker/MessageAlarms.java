@@ -28,7 +28,7 @@ public final class MessageAlarms implements AlarmSource {
                         broker.retained().conditions(),
                         TenantViews.conditions(broker),
                         ExceededQueues.conditions(broker.routing().full()),
-                        broker.space().conditions())
+                        broker.spaceAlarms().conditions())
                 .flatMap(List::stream)
                 .toList();
     }

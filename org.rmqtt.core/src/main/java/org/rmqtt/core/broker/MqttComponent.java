@@ -36,7 +36,8 @@ public final class MqttComponent {
         /** How many delayed messages. */
         @AttributeDefinition(
                 name = "Maximum delayed messages",
-                description = "The maximum number of pending `$delayed` messages.")
+                description = "The maximum number of pending `$delayed` messages. By default, only memory and the"
+                        + " journal limit them.")
         @Takes(from = "0")
         int delayed__publish__max() default DelayedMessages.MAX_DEFAULT;
 
@@ -44,9 +45,9 @@ public final class MqttComponent {
         @AttributeDefinition(
                 name = "Publish excess delayed messages immediately",
                 description = "If true, a delayed message over the limit is published immediately. If false, it is"
-                        + " rejected with 0x97 (Quota exceeded).")
+                        + " refused with 0x97 (Quota exceeded), or an MQTT 3 publisher is paused.")
         @Takes
-        boolean delayed__publish__immediate() default true;
+        boolean delayed__publish__immediate() default false;
 
         /** How many sessions. */
         @AttributeDefinition(

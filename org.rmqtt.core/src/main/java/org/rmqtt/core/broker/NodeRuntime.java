@@ -140,11 +140,12 @@ final class NodeRuntime implements BrokerRuntime {
                 accepted.origin().kind() == Origin.Kind.ADMIN ? broker.hooks().addressed(accepted) : accepted;
         Rejection rejection = context.rejection(message, delayed != null);
         if (rejection != null) {
-            done.completeExceptionally(new IllegalStateException(rejection.text()));
+            done.completeExceptionally(new IllegalStateException(
+                    context.clientEvents().rejections().ofOperator(message, rejection)));
             return;
         }
         boolean isDurable = message.origin().kind() == Origin.Kind.ADMIN && Ticket.isNeededFor(message);
-        if (isDurable && !broker.operatorWrites().admit(message, done)) {
+        if (isDurable && !broker.operatorWrites().admitPublish(message, done)) {
             return;
         }
         switch (delayed == null
@@ -165,8 +166,7 @@ final class NodeRuntime implements BrokerRuntime {
             case WAITS -> {
                 // completed when it is durable
             }
-            case REFUSED ->
-                done.completeExceptionally(new IllegalStateException("too many delayed messages are queued"));
+            case REFUSED -> done.completeExceptionally(new IllegalStateException(DelayedMessages.FULL));
         }
     }
 

@@ -38,6 +38,20 @@ final class OperatorWrites {
         return reason == null;
     }
 
+    /** The same for a message that is to be published, now or after a delay, and so may have to be retained. */
+    boolean admitPublish(Message message, CompletableFuture<Boolean> done) {
+        if (!admit(message, done)) {
+            return false;
+        }
+        RetainRefusal refusal = message.retain() ? broker.systemContext().retainRefusal(message, false) : null;
+        if (refusal == null || !refusal.rejectsPublish()) {
+            return true;
+        }
+        broker.retained().incidents().refused(refusal, message);
+        refuse(refusal.text(), done);
+        return false;
+    }
+
     private @Nullable String refusal(Message message) {
         NodeJournal storage = broker.nodeDelivery().journal();
         if (storage.awaitsRecovery() || (storage.isOn() && storage.readable() == null)) {
@@ -64,13 +78,7 @@ final class OperatorWrites {
 
     /** Routes an admitted message; {@code done} gets whether it has subscribers. */
     void publish(Message message, CompletableFuture<Boolean> done) {
-        RetainRefusal refusal = message.retain() ? broker.systemContext().retainRefusal(message) : null;
-        if (refusal != null && refusal.rejectsPublish()) {
-            broker.retained().incidents().refused(refusal, message);
-            refuse(refusal.text(), done);
-            return;
-        }
-        Routed routed = broker.route(message);
+        Routed routed = broker.systemContext().routeAdmitted(message);
         confirm(message, routed.ticket(), routed.hasSubscribers(), done);
     }
 

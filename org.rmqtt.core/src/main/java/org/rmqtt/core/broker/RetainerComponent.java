@@ -55,9 +55,9 @@ public final class RetainerComponent {
         @AttributeDefinition(
                 name = "Maximum payload size",
                 description = "The maximum payload size of a retained message. A larger message is delivered but"
-                        + " not retained.")
+                        + " not retained. No packet exceeds the default.")
         @Takes(value = Takes.Form.SIZE, from = "0", to = "256MB")
-        String max__payload__size() default "1MB";
+        String max__payload__size() default "256MB";
 
         /** How long. */
         @AttributeDefinition(

@@ -1,20 +1,21 @@
 package org.rmqtt.core.broker;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.rmqtt.api.broker.SpaceView.Store;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.StoreUsage;
+import org.rmqtt.core.limits.space.EvictionPlan;
+import org.rmqtt.core.limits.space.EvictionPlan.Candidate;
 import org.rmqtt.core.log.LogSwitch;
-import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
@@ -28,13 +29,10 @@ import org.slf4j.LoggerFactory;
  * Expires the sessions that have been offline longest while the journal or the memory for client state is nearly full. It begins before the
  * last tenth, where the first publishers are refused. Thread-safe; one round runs at a time.
  *
- * <p>Sessions share payloads, and a follower does not know their sizes. So each round evicts the same fraction of the eligible sessions as
- * the store has to shrink by, and the next round measures again.
+ * <p>{@link EvictionPlan} chooses the sessions.
  */
 final class SessionEviction {
     private static final Logger LOG = LoggerFactory.getLogger(SessionEviction.class);
-    private static final double TARGET_FILL = 0.8;
-    private static final int MAX_PER_ROUND = 10_000;
     private static final int SESSIONS_PER_BATCH = 100;
 
     /** The journal needs a moment to record the drops of a round. */
@@ -46,9 +44,6 @@ final class SessionEviction {
     /** No client could connect while the node was down, so all get this long to return. */
     private static final long RETURN_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-    private static final Comparator<Candidate> OLDEST_FIRST =
-            Comparator.comparingLong(Candidate::offlineSinceMillis).thenComparing(Candidate::clientId);
-
     private final Broker broker;
     private volatile long minOfflineMillis;
     private volatile boolean isRunning;
@@ -56,8 +51,6 @@ final class SessionEviction {
 
     /** Confined to the loop that ticks. */
     private long startedNanos;
-
-    private record Candidate(String clientId, long offlineSinceMillis) {}
 
     SessionEviction(Broker broker) {
         this.broker = broker;
@@ -85,7 +78,8 @@ final class SessionEviction {
         }
         isRunning = true;
         ExecutorService thread = broker.env().newExecutor("rmqtt-space", 1);
-        CompletableFuture.supplyAsync(this::select, thread)
+        CompletableFuture.supplyAsync(() -> select(thread), thread)
+                .thenCompose(Function.identity())
                 .thenCompose(selected -> evict(selected, thread))
                 .thenAccept(evicted -> finish(evicted, thread))
                 .exceptionally(failure -> {
@@ -118,45 +112,24 @@ final class SessionEviction {
         return broker.memory().state().fill();
     }
 
-    /** The fraction by which the fuller store has to shrink. */
-    private double excess() {
-        JournalAttachment journal = broker.nodeDelivery().journal().current();
-        StoreUsage state = stateUsage();
-        return Math.max(
-                journal != null && isJournalFull()
-                        ? excess(journal.usedBytes() - journal.reclaimableBytes(), journal.limitBytes())
-                        : 0,
-                state.isNearReserve() ? excess(state.used(), state.limit()) : 0);
-    }
-
-    private static double excess(long used, long limit) {
-        return Math.max(0, 1 - TARGET_FILL * limit / Math.max(1, used));
-    }
-
     // ---- which sessions
 
-    private List<Candidate> select() {
-        double excess = excess();
-        if (excess == 0) {
-            return List.of();
-        }
-        RoutingTable routing = broker.routing();
-        Queue<Candidate> oldest = new PriorityQueue<>(OLDEST_FIRST.reversed());
-        long eligible = 0;
-        for (String clientId : routing.clients()) {
-            ClientRecord client = routing.client(clientId);
-            if (client != null && isEligible(client)) {
-                eligible++;
-                oldest.add(new Candidate(clientId, client.timeMillis()));
-                if (oldest.size() > MAX_PER_ROUND) {
-                    oldest.remove();
-                }
-            }
-        }
-        return oldest.stream()
-                .sorted(OLDEST_FIRST)
-                .limit((long) Math.ceil(eligible * excess))
-                .toList();
+    /** For the journal, or if that needs none for the client state. */
+    private CompletableFuture<List<Candidate>> select(Executor thread) {
+        JournalAttachment journal = broker.nodeDelivery().journal().current();
+        StoreUsage live = journal != null && isJournalFull()
+                ? new StoreUsage(journal.usedBytes() - journal.reclaimableBytes(), journal.limitBytes())
+                : StoreUsage.UNLIMITED;
+        return select(Store.JOURNAL, live, thread)
+                .thenCompose(selected -> selected.isEmpty() && stateUsage().isNearReserve()
+                        ? select(Store.STATE, stateUsage(), thread)
+                        : CompletableFuture.completedFuture(selected));
+    }
+
+    private CompletableFuture<List<Candidate>> select(Store store, StoreUsage usage, Executor thread) {
+        return usage.isAbove(EvictionPlan.TARGET_PERCENT)
+                ? new EvictionCandidates(broker, store, usage, this::isEligible).select(thread)
+                : CompletableFuture.completedFuture(List.of());
     }
 
     private boolean isEligible(ClientRecord client) {

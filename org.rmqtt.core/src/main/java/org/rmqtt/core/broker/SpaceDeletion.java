@@ -67,7 +67,7 @@ final class SpaceDeletion {
                     deleted,
                     owner.data().name().toLowerCase(Locale.ROOT),
                     owner.data() == Data.SESSIONS ? "" : " messages",
-                    SpaceMonitor.describe(owner),
+                    SpaceAlarms.describe(owner),
                     failure == null ? "" : "; the rest has failed: " + failure.getMessage());
         });
     }

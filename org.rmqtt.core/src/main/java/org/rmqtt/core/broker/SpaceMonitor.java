@@ -1,32 +1,25 @@
 package org.rmqtt.core.broker;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.SpaceOwner;
 import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.broker.SpaceView.Share;
 import org.rmqtt.api.broker.SpaceView.Store;
-import org.rmqtt.api.journal.TimedStore;
-import org.rmqtt.api.operation.AlarmKind;
-import org.rmqtt.api.operation.AlarmSource.Condition;
-import org.rmqtt.core.journal.JournalAttachment;
-import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.capacity.StoreUsage;
 import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.limits.space.SpaceGuard;
-import org.rmqtt.core.session.SessionNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,11 +41,12 @@ final class SpaceMonitor implements SpaceGuard {
 
     private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int OWNERS_IN_ALARM = 3;
 
     private final Broker broker;
     private volatile Map<Store, SpaceView> counted = Map.of();
     private volatile long nextNanos;
+    private volatile boolean areOwnersWanted;
+    private final AtomicLong censuses = new AtomicLong();
     private final AtomicReference<CompletableFuture<List<SpaceView>>> census =
             new AtomicReference<>(CompletableFuture.completedFuture(List.of()));
 
@@ -61,7 +55,7 @@ final class SpaceMonitor implements SpaceGuard {
         this.nextNanos = broker.env().nanoTime();
     }
 
-    private StoreUsage usage(Store store) {
+    StoreUsage usage(Store store) {
         return switch (store) {
             case JOURNAL -> broker.nodeDelivery().journal().usage();
             case STATE -> broker.memory().state().fill();
@@ -88,7 +82,17 @@ final class SpaceMonitor implements SpaceGuard {
         return !nodes.isAvailable() && nodes.nodes().keySet().stream().anyMatch(nodes::isPeerInReserve);
     }
 
-    private Stream<Share> shares(Store store) {
+    @Override
+    public @Nullable String largeQueue() {
+        return shares(Store.JOURNAL)
+                .filter(share -> share.isLarge() && share.owner().data() == SpaceOwner.Data.SESSIONS)
+                .map(share -> share.owner().name())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The largest owners at the last census, the largest first. */
+    Stream<Share> shares(Store store) {
         return Stream.ofNullable(counted.get(store)).flatMap(view -> view.owners().stream());
     }
 
@@ -106,7 +110,7 @@ final class SpaceMonitor implements SpaceGuard {
         if (broker.journal().isRecovering()) {
             return;
         }
-        boolean isDue = isAnyPeerInReserve();
+        boolean isDue = areOwnersWanted || isAnyPeerInReserve();
         for (Store store : Store.values()) {
             StoreUsage usage = usage(store);
             countIfGrown(store, usage);
@@ -146,69 +150,17 @@ final class SpaceMonitor implements SpaceGuard {
                 LOG.warn("Failed to count the largest owners", failure);
                 next.completeExceptionally(failure);
             }
+            censuses.incrementAndGet();
         });
     }
 
-    /** An alarm for each store that is nearly full. */
-    List<Condition> conditions() {
-        List<Condition> found = new ArrayList<>();
-        for (Store store : Store.values()) {
-            StoreUsage usage = usage(store);
-            if (usage.isNearReserve()) {
-                found.add(new Condition(AlarmKind.SPACE, word(store), alarmText(store, usage)));
-            }
-        }
-        return found;
+    /** How many censuses have ended. */
+    long censuses() {
+        return censuses.get();
     }
 
-    private String alarmText(Store store, StoreUsage usage) {
-        String text = title(store) + " is " + percent(usage.used(), usage) + "% full";
-        NodeJournal node = broker.nodeDelivery().journal();
-        JournalAttachment journal = node.current();
-        if (store == Store.JOURNAL && journal != null && journal.limitBytes() < journal.quotaBytes() / 10 * 9) {
-            TimedStore disk = journal.backend().timed();
-            text += " because other files fill " + (disk == null ? "its disk" : "the disk of " + disk.location())
-                    + ": it uses " + usage.used() + " of its " + journal.quotaBytes() + " bytes. Free disk space";
-            if (node.isCrowdedOut()) {
-                return text;
-            }
-        }
-        String owners = shares(store)
-                .filter(share -> percent(share.bytes(), usage) > 0)
-                .sorted(Comparator.comparing(share -> !share.isLarge()))
-                .limit(OWNERS_IN_ALARM)
-                .map(share -> describe(share, usage))
-                .collect(Collectors.joining(", "));
-        return text + (owners.isEmpty() ? "" : ". Largest owners: " + owners)
-                + ". Above 90%, an owner of more than 10% gets no more";
-    }
-
-    private static String title(Store store) {
-        return switch (store) {
-            case JOURNAL -> "The journal";
-            case STATE -> "The memory for client state";
-            case RETAINED -> "The retained index";
-            case DELAYED -> "The store of delayed messages";
-            case WILLS -> "The memory for wills";
-        };
-    }
-
-    private static String describe(Share share, StoreUsage usage) {
-        return describe(share.owner()) + " (" + word(share.owner().data()) + ", " + percent(share.bytes(), usage)
-                + "%)";
-    }
-
-    static String describe(SpaceOwner owner) {
-        return owner.type() == SpaceOwner.Type.CLIENT
-                ? SessionNames.describe(owner.name())
-                : word(owner.type()) + " " + SessionNames.quote(owner.name());
-    }
-
-    private static long percent(long bytes, StoreUsage usage) {
-        return Math.min(100, bytes * 100 / usage.limit());
-    }
-
-    private static String word(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
+    /** Sets whether an alarm names the largest owners, so that they are counted although no store is nearly full. */
+    void setOwnersWanted(boolean isWanted) {
+        areOwnersWanted = isWanted;
     }
 }

@@ -24,6 +24,7 @@ import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.memory.StateBudget;
@@ -32,6 +33,7 @@ import org.rmqtt.core.limits.memory.Weight;
 import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.limits.space.SpaceGuard;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.LastConnects;
 import org.rmqtt.core.session.Session;
@@ -162,11 +164,14 @@ final class ConnectFlow {
             refusal = new Refusal(
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "client ids below " + Tenant.ROOT + " are reserved");
         } else if (refusal == null
-                && first.version().isV5()
                 && first.will() != null
                 && first.will().retain()
                 && !services().retained().isAvailable()) {
-            refusal = new Refusal(ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are disabled");
+            refusal = new Refusal(ReasonCode.RETAIN_NOT_SUPPORTED, RetainRefusal.DISABLED.text());
+        } else if (refusal == null
+                && check.hasDelayedWill()
+                && services().delayed().refusesWill(first.will())) {
+            refusal = new Refusal(ReasonCode.QUOTA_EXCEEDED, DelayedMessages.FULL + " to accept a delayed will");
         } else if (refusal == null) {
             refusal = linkLogin == null
                     ? AuthenticationChain.attemptBarred(services().hooks(), ClientNames.withoutToken(info))

@@ -16,14 +16,29 @@ final class DelayedPublishes {
     /** The delay of a message without the prefix. */
     static final long NOW = -1;
 
+    private static final String LIMITS = "mqtt.delayed_publish_max, mqtt.max_memory_percent";
+
+    private final ClientConnection client;
     private final LoopContext context;
     private final Session session;
     private final PublishRouting routing;
 
     DelayedPublishes(ClientConnection client, PublishRouting routing) {
+        this.client = client;
         this.context = client.context();
         this.session = client.session();
         this.routing = routing;
+    }
+
+    /** Pauses an MQTT 3 publisher while its message would be refused, and then runs {@code retry}; false if it need not wait. */
+    boolean pauseIfFull(Message message, Runnable retry) {
+        DelayedMessages delayed = context.services().delayed();
+        if (!delayed.refuses(message) || delayed.alwaysRefuses(message)) {
+            return false;
+        }
+        context.clientEvents().rejections().paused(session, DelayedMessages.FULL + "; see " + LIMITS);
+        client.backpressure().awaitCapacity(() -> delayed.refuses(message), retry);
+        return true;
     }
 
     void publish(Message message, QoS qos, int packetId, long seconds) {
@@ -55,13 +70,8 @@ final class DelayedPublishes {
         durable.add();
         DelayedMessages.Outcome outcome = BrokerMessages.delay(context, later, seconds, withRecord, durable::settle);
         if (outcome == DelayedMessages.Outcome.REFUSED) {
-            routing.refuse(
-                    message,
-                    qos,
-                    packetId,
-                    ReasonCode.QUOTA_EXCEEDED,
-                    "too many delayed messages are queued",
-                    DropCause.DELAYED_LIMIT);
+            routing.refuseOrDisconnect(
+                    message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, DelayedMessages.FULL, DropCause.DELAYED_LIMIT);
         } else if (outcome == DelayedMessages.Outcome.WAITS) {
             if (isOnReplicas) {
                 received().routed(packetId, received().picks(packetId), durable);

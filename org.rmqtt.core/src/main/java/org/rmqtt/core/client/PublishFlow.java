@@ -25,8 +25,6 @@ import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.core.plugin.HookResults;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.PublishInterception;
-import org.rmqtt.core.retain.RetainRefusal;
-import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.DrainReserves;
 import org.rmqtt.core.session.DrainReserves.Verdict;
 import org.rmqtt.core.session.DropCause;
@@ -222,7 +220,10 @@ final class PublishFlow {
 
     private void check(Message message, int packetId) {
         String invalid = TopicCheck.refusal(policy, message.topic());
-        if (invalid != null) {
+        if (DelayedTopic.FORM.equals(invalid)) {
+            routing.refuseOrDisconnect(
+                    message, message.qos(), packetId, ReasonCode.TOPIC_NAME_INVALID, invalid, DropCause.REFUSED);
+        } else if (invalid != null) {
             routing.refuse(message, message.qos(), packetId, ReasonCode.TOPIC_NAME_INVALID, invalid);
         } else if (TopicCheck.isDelayed(policy, message.topic())) {
             // without the prefix, so that rules see the topic that will be published to
@@ -402,8 +403,9 @@ final class PublishFlow {
         boolean isFromReserve = verdict == Verdict.ACCEPT;
         if (rejection != null && !isFromReserve) {
             if (v5) {
-                routing.reject(message, qos, packetId, rejection, rejection.text());
+                routing.reject(message, qos, packetId, rejection);
             } else {
+                context.clientEvents().rejections().paused(session, message, rejection);
                 client.backpressure()
                         .awaitCapacity(
                                 () -> context.rejection(message, isDelayed) != null
@@ -412,12 +414,19 @@ final class PublishFlow {
             }
             return;
         }
-        if (message.retain() && delaySeconds == NOW && !admitRetained(message, qos, packetId)) {
+        if ((message.retain() || isDelayed)
+                && !admitStored(
+                        message,
+                        qos,
+                        packetId,
+                        isDelayed,
+                        !isFromReserve,
+                        () -> accept(allowed, qos, packetId, delaySeconds))) {
             return;
         }
         if (lacksRoom) {
             if (v5 && persistence.isUnwritable() && !isFromReserve) {
-                routing.reject(message, qos, packetId, Rejection.STORAGE_FULL, "the session storage is full");
+                routing.reject(message, qos, packetId, Rejection.STORAGE_FULL);
                 return;
             }
             // this one is acknowledged when there is room again; the next one is not read before
@@ -432,10 +441,7 @@ final class PublishFlow {
             if (inflow != null) {
                 inflow.countIfUnrouted(message);
             }
-            routing.route(
-                    !v5 && context.exceedsRetainedShare(message) ? context.withoutRetaining(message) : message,
-                    qos,
-                    packetId);
+            routing.route(message, qos, packetId);
         } else {
             new DelayedPublishes(client, routing).publish(message, qos, packetId, delaySeconds);
         }
@@ -451,15 +457,24 @@ final class PublishFlow {
         }
     }
 
-    /** Refuses a message that cannot be retained if its publisher can be told, and pauses a publisher that outruns the journal. */
-    private boolean admitRetained(Message message, QoS qos, int packetId) {
-        RetainedMessages retained = context.services().retained();
+    /**
+     * Whether a retained or delayed message may be accepted now. If not, it is refused, or its MQTT 3 publisher is paused until {@code retry}
+     * runs. A publisher that outruns the journal is paused after this message.
+     */
+    private boolean admitStored(
+            Message message, QoS qos, int packetId, boolean isDelayed, boolean mayPause, Runnable retry) {
         boolean isAcknowledged = qos != QoS.AT_MOST_ONCE;
-        RetainRefusal refusal = v5 && isAcknowledged ? context.retainRefusal(message) : null;
-        if (refusal != null && refusal.rejectsPublish()) {
-            retained.incidents().refused(refusal, message);
-            routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, refusal.text());
+        if (message.retain()
+                && isAcknowledged
+                && message.qos() != QoS.AT_MOST_ONCE
+                && !new RetainedPublishes(client, routing).admit(message, qos, packetId, mayPause, retry)) {
             return false;
+        }
+        if (isDelayed) {
+            return v5
+                    || !isAcknowledged
+                    || !mayPause
+                    || !new DelayedPublishes(client, routing).pauseIfFull(message, retry);
         }
         client.backpressure().paceRetained(message, !v5 && isAcknowledged && message.payload().length > 0);
         return true;

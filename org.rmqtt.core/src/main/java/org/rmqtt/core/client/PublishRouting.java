@@ -19,6 +19,8 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionNames;
+import org.rmqtt.core.topic.DirectTopics;
 
 /** The last stages of a connection's PUBLISH packets: routes them in order, and acknowledges or refuses them. Confined to the session's loop. */
 final class PublishRouting {
@@ -55,7 +57,13 @@ final class PublishRouting {
         if (qos != QoS.EXACTLY_ONCE && (order == null || order.isEmpty())) {
             routeNow(message, qos, packetId, false);
         } else {
-            inOrder(message, qos, packetId, () -> routeNow(message, qos, packetId, false));
+            inOrder(message, qos, packetId, () -> {
+                if (!message.retain()
+                        || qos == QoS.AT_MOST_ONCE
+                        || new RetainedPublishes(client, this).readmit(message, qos, packetId)) {
+                    routeNow(message, qos, packetId, false);
+                }
+            });
         }
     }
 
@@ -113,16 +121,34 @@ final class PublishRouting {
 
     /** MQTT 3 has no negative acknowledgement: the client gets a positive one, and the message is dropped [MQTT-3.3.5-2]. */
     void refuse(Message message, QoS qos, int packetId, ReasonCode reason, String detail) {
-        refuse(message, qos, packetId, reason, detail, DropCause.REFUSED);
-    }
-
-    void refuse(Message message, QoS qos, int packetId, ReasonCode reason, String detail, DropCause cause) {
-        context.clientEvents().publishRefused(session, message, cause, !v5 && qos != QoS.AT_MOST_ONCE);
+        context.clientEvents().publishRefused(session, message, DropCause.REFUSED, !v5 && qos != QoS.AT_MOST_ONCE);
         sendRefusal(qos, packetId, reason, detail);
     }
 
+    /** Refuses a message without a positive acknowledgement: an MQTT 3 client that awaits one is disconnected instead. */
+    void refuseOrDisconnect(Message message, QoS qos, int packetId, ReasonCode reason, String detail, DropCause cause) {
+        context.clientEvents().publishRefused(session, message, cause, false);
+        if (v5 || qos == QoS.AT_MOST_ONCE) {
+            sendRefusal(qos, packetId, reason, detail);
+            return;
+        }
+        context.counters().add(Counter.PUBLISH_ERROR);
+        if (qos == QoS.EXACTLY_ONCE) {
+            release(packetId);
+        }
+        String why = "its PUBLISH to " + SessionNames.quote(DirectTopics.shown(message.topic()))
+                + " was refused, and MQTT 3 has no negative acknowledgement: " + detail;
+        // without their acknowledgements, the client would repeat its earlier messages at each attempt
+        if (isIdle() && client.isOpen()) {
+            client.expel(reason, why);
+        } else {
+            client.backpressure().awaitCapacity(() -> !isIdle(), () -> client.expel(reason, why));
+        }
+    }
+
     /** Only for MQTT 5.0; other publishers wait. */
-    void reject(Message message, QoS qos, int packetId, Rejection rejection, String detail) {
+    void reject(Message message, QoS qos, int packetId, Rejection rejection) {
+        String detail = context.clientEvents().rejections().refused(session, message, rejection);
         // a link retries it, so it is not dropped
         if (client.link() == null) {
             context.clientEvents().publishRejected(session, message, rejection);
@@ -130,12 +156,16 @@ final class PublishRouting {
         sendRefusal(qos, packetId, ReasonCode.QUOTA_EXCEEDED, detail);
     }
 
+    private void release(int packetId) {
+        session.unreleased().remove(packetId);
+        session.inbox().received().release(packetId);
+    }
+
     private void sendRefusal(QoS qos, int packetId, ReasonCode reason, String detail) {
         context.counters().add(Counter.PUBLISH_ERROR);
         if (qos == QoS.EXACTLY_ONCE) {
             if (v5) {
-                session.unreleased().remove(packetId);
-                session.inbox().received().release(packetId);
+                release(packetId);
             } else {
                 session.unreleased().add(packetId);
             }

@@ -22,7 +22,9 @@ import org.rmqtt.api.broker.SpaceView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Passage;
@@ -41,8 +43,11 @@ import org.rmqtt.core.topic.DirectTopics;
  * primary there {@linkplain #adopt adopts} them.
  */
 public final class DelayedMessages {
-    /** RMQTT's default of {@code mqtt.delayed_publish_max}. */
-    public static final int MAX_DEFAULT = 100_000;
+    /** Unless {@code mqtt.delayed_publish_max} is set, only memory and the journal limit their number. */
+    public static final int MAX_DEFAULT = Integer.MAX_VALUE;
+
+    /** Why a message is refused. */
+    public static final String FULL = "too many delayed messages are queued";
 
     /** A place in the row and the timer. */
     private static final int PLACE = 200;
@@ -72,7 +77,7 @@ public final class DelayedMessages {
     private final AtomicInteger unreplicated = new AtomicInteger();
     private final AtomicInteger count = new AtomicInteger();
     private volatile int max = MAX_DEFAULT;
-    private volatile boolean immediate = true;
+    private volatile boolean immediate;
     private volatile Journal journal;
     private volatile Replicas replicas;
     private volatile Consumer<Message> expiryListener = message -> {};
@@ -82,6 +87,7 @@ public final class DelayedMessages {
     /** A message that waits, and its record. */
     private static final class Waiting {
         final Message message;
+        final long dueMillis;
         final long dueNanos;
         long order;
         Journal journal;
@@ -90,8 +96,9 @@ public final class DelayedMessages {
         /** Null unless a replicated inbox stores it. */
         Adopter adopter;
 
-        Waiting(Message message, long dueNanos, Journal journal, long number) {
+        Waiting(Message message, long dueMillis, long dueNanos, Journal journal, long number) {
             this.message = message;
+            this.dueMillis = dueMillis;
             this.dueNanos = dueNanos;
             this.journal = journal;
             this.number = number;
@@ -239,6 +246,31 @@ public final class DelayedMessages {
                 loop::execute);
     }
 
+    /** Whether {@link #add} would refuse a message now. */
+    public boolean refuses(Message message) {
+        return !immediate && (count.get() >= max || !hasMemoryFor(message));
+    }
+
+    /** Whether it would do so even if no other message were pending. */
+    public boolean alwaysRefuses(Message message) {
+        return !immediate && (max == 0 || weightOf(message) > budget.limit() / 2);
+    }
+
+    /** Whether a CONNECT with a delayed will must be refused. */
+    public boolean refusesWill(Will will) {
+        return !immediate && (count.get() >= max || !fits(PLACE + Weight.of(will)));
+    }
+
+    private boolean hasMemoryFor(Message message) {
+        boolean isLargeOwner = budget.space()
+                .refuses(SpaceView.Store.DELAYED, () -> Owners.of(SpaceOwner.Data.DELAYED, message.origin()));
+        return !isLargeOwner && fits(weightOf(message));
+    }
+
+    private boolean fits(long weight) {
+        return budget.admits(parts() * budget.held(Holder.DELAYED), weight, 1);
+    }
+
     /**
      * Routes a message after a delay in seconds.
      *
@@ -247,13 +279,13 @@ public final class DelayedMessages {
      */
     public Outcome add(Message message, long delaySeconds, Runnable withIt, Runnable whenStored) {
         int weight = weightOf(message);
-        boolean isLargeOwner = budget.space()
-                .refuses(SpaceView.Store.DELAYED, () -> Owners.of(SpaceOwner.Data.DELAYED, message.origin()));
-        if (!budget.admits(parts() * budget.held(Holder.DELAYED), weight, 1) || isLargeOwner) {
+        // CONNACK has acknowledged a will, and no further one is accepted while the store is full
+        boolean isLimited = immediate || message.origin().kind() != Origin.Kind.LASTWILL;
+        if (isLimited && !hasMemoryFor(message)) {
             budget.notices().notDelayed(message.origin().clientId());
             return immediate ? Outcome.PUBLISH_NOW : Outcome.REFUSED;
         }
-        if (count.incrementAndGet() > max) {
+        if (count.incrementAndGet() > max && isLimited) {
             count.decrementAndGet();
             return immediate ? Outcome.PUBLISH_NOW : Outcome.REFUSED;
         }
@@ -279,14 +311,13 @@ public final class DelayedMessages {
 
     private void storeHere(Message message, long delayMillis, Runnable withIt) {
         Journal current = journal;
+        long dueMillis = env.currentTimeMillis() + delayMillis;
         Runnable keep = () -> {
-            long number = current == null
-                    ? 0
-                    : current.append(new DelayedRecord(message, env.currentTimeMillis() + delayMillis));
+            long number = current == null ? 0 : current.append(new DelayedRecord(message, dueMillis));
             if (withIt != null) {
                 withIt.run();
             }
-            await(message, delayMillis, current, number, null);
+            await(message, dueMillis, delayMillis, current, number, null);
         };
         if (current == null || withIt == null) {
             keep.run();
@@ -295,11 +326,12 @@ public final class DelayedMessages {
         }
     }
 
-    private void await(Message message, long delayMillis, Journal keptIn, long number, Adopter adopter) {
+    private void await(
+            Message message, long dueMillis, long delayMillis, Journal keptIn, long number, Adopter adopter) {
         unreplicated.addAndGet(adopter == null ? 1 : 0);
         long due = env.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
         loop.execute(() -> {
-            Waiting added = new Waiting(message, due, keptIn, number);
+            Waiting added = new Waiting(message, dueMillis, due, keptIn, number);
             added.adopter = adopter;
             added.order = order++;
             (adopter == null ? local : adopted).add(added);
@@ -343,7 +375,7 @@ public final class DelayedMessages {
         budget.add(Holder.DELAYED, weightOf(message));
         // a clock that is behind must not make it wait for longer than its whole delay
         long now = Math.max(env.currentTimeMillis(), message.createdMillis());
-        await(message, Math.max(0, dueMillis - now), keptIn, number, adopter);
+        await(message, dueMillis, Math.max(0, dueMillis - now), keptIn, number, adopter);
     }
 
     /** How many messages only this node stores. */
@@ -435,13 +467,36 @@ public final class DelayedMessages {
         unreplicated.addAndGet(due.adopter == null ? -1 : 0);
         Message message = due.message;
         uncount(message);
-        if (!message.isExpired(env.currentTimeMillis())) {
-            publisher.publish(message, () -> forget(due));
+        long now = env.currentTimeMillis();
+        if (!message.isExpired(now)) {
+            publisher.publish(dated(message, Math.min(due.dueMillis, now)), () -> forget(due));
         } else {
             expiryListener.accept(message);
             forget(due);
         }
         release();
+    }
+
+    /**
+     * The message as if it had been published when it was due, so that no queue counts the delay as its age. A Message Expiry Interval
+     * still ends when it would have [MQTT5-3.3.2-6].
+     */
+    private static Message dated(Message message, long dueMillis) {
+        long waitedMillis = Math.max(0, dueMillis - message.createdMillis());
+        MessageProperties properties = message.properties();
+        if (properties.hasExpiry()) {
+            waitedMillis -= waitedMillis % 1000;
+            properties = properties.withExpiry(properties.expirySeconds() - waitedMillis / 1000);
+        }
+        return new Message(
+                message.topic(),
+                message.payload(),
+                message.qos(),
+                message.retain(),
+                properties,
+                message.origin(),
+                message.createdMillis() + waitedMillis,
+                message.number());
     }
 
     private void forget(Waiting published) {

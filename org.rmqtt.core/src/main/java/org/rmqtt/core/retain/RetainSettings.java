@@ -8,6 +8,6 @@ package org.rmqtt.core.retain;
  * @param ttlSeconds the lifetime of a message without one of its own; 0 for none
  */
 public record RetainSettings(int maxMessages, long maxPayloadBytes, long ttlSeconds) {
-    /** RMQTT's shipped values. */
-    public static final RetainSettings DEFAULT = new RetainSettings(0, 1 << 20, 0);
+    /** No limit: no packet has a larger payload. */
+    public static final RetainSettings DEFAULT = new RetainSettings(0, 256 << 20, 0);
 }

@@ -29,19 +29,28 @@ final class RetainedLimits {
     /** Checks a message that was published on this node. */
     @Nullable
     RetainRefusal refusalOf(Message message, @Nullable RetainedSlot old, boolean mayOverdraw) {
-        return message.payload().length > settings.maxPayloadBytes()
-                ? RetainRefusal.PAYLOAD_SIZE
-                : refusalOf(message.topic(), Weight.of(message), old, mayOverdraw);
+        RetainRefusal refusal = exceededSetting(message, old);
+        return refusal == null ? lackOfSpace(message.topic(), Weight.of(message), old, mayOverdraw) : refusal;
+    }
+
+    /** Checks only the configured limits. */
+    @Nullable
+    RetainRefusal exceededSetting(Message message, @Nullable RetainedSlot old) {
+        if (message.payload().length > settings.maxPayloadBytes()) {
+            return RetainRefusal.PAYLOAD_SIZE;
+        }
+        return exceedsCount(old) ? RetainRefusal.COUNT : null;
+    }
+
+    private boolean exceedsCount(@Nullable RetainedSlot old) {
+        int maxMessages = settings.maxMessages();
+        return old == null && maxMessages > 0 && trie.count() >= maxMessages;
     }
 
     /** Checks everything but the payload size, which is left to the publisher's node. */
     @Nullable
     RetainRefusal refusalOf(String topic, int weight, @Nullable RetainedSlot old, boolean mayOverdraw) {
-        int maxMessages = settings.maxMessages();
-        if (old == null && maxMessages > 0 && trie.count() >= maxMessages) {
-            return RetainRefusal.COUNT;
-        }
-        return lackOfSpace(topic, weight, old, mayOverdraw);
+        return exceedsCount(old) ? RetainRefusal.COUNT : lackOfSpace(topic, weight, old, mayOverdraw);
     }
 
     /**

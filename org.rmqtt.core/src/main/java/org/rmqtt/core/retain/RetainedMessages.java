@@ -150,10 +150,15 @@ public final class RetainedMessages {
     }
 
     /**
-     * Takes in a message with RETAIN: an empty payload removes what is kept for the topic [MQTT-3.3.1-10]. So does one that
-     * cannot be kept, since what was there is out of date.
+     * Takes in a message with RETAIN: an empty payload removes what is kept for the topic [MQTT-3.3.1-10]. One that cannot be retained
+     * changes nothing.
      */
     public Outcome accept(Message message) {
+        return accept(message, false);
+    }
+
+    /** The same. A message that {@link #refusalOf} has admitted is retained even if the space has been used up since. */
+    public Outcome accept(Message message, boolean isAdmitted) {
         if (!available) {
             return Outcome.UNAVAILABLE;
         }
@@ -163,27 +168,25 @@ public final class RetainedMessages {
             return Outcome.REMOVED;
         }
         Message kept = withLifetime(message, limits.ttlSeconds());
-        RetainRefusal refusal = put(kept);
+        RetainRefusal refusal = put(kept, isAdmitted);
         if (refusal == null) {
             mirror.store(kept);
             return Outcome.STORED;
         }
-        refuse(kept, refusal);
+        incidents.refused(refusal, kept);
         return Outcome.REFUSED;
     }
 
-    /** Reports a message that is delivered but not retained, and removes the outdated one that it was to replace. */
-    public void refuse(Message message, RetainRefusal refusal) {
-        if (trie.slot(message.topic()) != null) {
-            remove(message.topic(), null, true);
-        }
-        incidents.refused(refusal, message);
-    }
-
-    /** Why a message should not be accepted from a publisher that can retry; null if it would be retained now. */
-    public RetainRefusal refusalOf(Message message) {
+    /**
+     * Why a message would not be retained now, or null.
+     *
+     * @param mayOverdraw whether it may use the small allowance of a full journal
+     */
+    public RetainRefusal refusalOf(Message message, boolean mayOverdraw) {
         synchronized (lock) {
-            return message.payload().length == 0 ? null : limits.refusalOf(message, trie.slot(message.topic()), false);
+            return message.payload().length == 0
+                    ? null
+                    : limits.refusalOf(message, trie.slot(message.topic()), mayOverdraw);
         }
     }
 
@@ -202,10 +205,11 @@ public final class RetainedMessages {
         return payloads.isUnwritable();
     }
 
-    private RetainRefusal put(Message message) {
+    private RetainRefusal put(Message message, boolean isAdmitted) {
         synchronized (lock) {
             RetainedSlot old = trie.slot(message.topic());
-            RetainRefusal refusal = limits.refusalOf(message, old, true);
+            RetainRefusal refusal =
+                    isAdmitted ? limits.exceededSetting(message, old) : limits.refusalOf(message, old, true);
             if (refusal == null) {
                 table.put(message, old);
             }

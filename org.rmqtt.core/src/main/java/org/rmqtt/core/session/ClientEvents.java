@@ -1,6 +1,5 @@
 package org.rmqtt.core.session;
 
-import java.util.Comparator;
 import java.util.List;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.DropReason;
@@ -16,7 +15,6 @@ import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.EventType;
-import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -24,16 +22,21 @@ import org.rmqtt.core.topic.DirectTopics;
  * nobody wants is not made. Confined to the loop.
  */
 public final class ClientEvents {
-    private static final String JOURNAL_QUOTA = "storage.disk.max_size";
-
     private final SessionServices services;
     private final Counters.Page counters;
     private final DropRecorder drops;
+    private final RejectionReports rejections;
 
-    ClientEvents(SessionServices services, Counters.Page counters) {
+    ClientEvents(SessionServices services, Counters.Page counters, RejectionReports rejections) {
         this.services = services;
         this.counters = counters;
         this.drops = new DropRecorder(services);
+        this.rejections = rejections;
+    }
+
+    /** Says why a publisher is refused or paused. */
+    public RejectionReports rejections() {
+        return rejections;
     }
 
     /** Records drops that no metric counts and no listener gets. */
@@ -274,31 +277,8 @@ public final class ClientEvents {
     /** An MQTT 5.0 client is told that its message was rejected for lack of capacity. */
     public void publishRejected(Session session, Message message, Rejection rejection) {
         counters.add(Counter.DROPPED_REFUSED);
-        drops.addRejected(session, message, limitOf(session, message, rejection));
+        drops.addRejected(session, message, rejections.limitOf(session, message, rejection));
         emitDropped(session, message, DropReason.REFUSED);
-    }
-
-    /** Names one of the full queues that a message would go to, or the journal's quota. */
-    private static String limitOf(Session publisher, Message message, Rejection rejection) {
-        if (rejection != Rejection.QUEUE_FULL) {
-            return JOURNAL_QUOTA;
-        }
-        // the journal's last tenth closes a large queue, whatever its own limits
-        boolean isJournalTight = publisher
-                .context()
-                .delivery()
-                .persistence()
-                .journal()
-                .node()
-                .usage()
-                .isNearReserve();
-        return publisher.context().delivery().reservesFor(publisher.clientId(), message.topic(), false).stream()
-                .map(DrainReserve::clientId)
-                .filter(clientId -> !clientId.isEmpty())
-                .min(Comparator.naturalOrder())
-                .map(full -> SessionNames.describe(full) + ": " + DropCause.QUEUE_FULL.key(full))
-                .map(keys -> isJournalTight ? keys + ", " + JOURNAL_QUOTA : keys)
-                .orElse("");
     }
 
     /** A message does not reach the client of a session. */

@@ -34,7 +34,7 @@ public final class LoopContext {
         this.delivery = delivery;
         this.counters = counters;
         this.inboxes = new LoopInboxes(delivery, counters);
-        this.clientEvents = new ClientEvents(services, counters);
+        this.clientEvents = new ClientEvents(services, counters, new RejectionReports(delivery));
     }
 
     /** What all sessions use of the broker. */
@@ -71,15 +71,24 @@ public final class LoopContext {
      * Retains and routes a message; on the loop.
      *
      * @param published the message, which gets a number if it has none
-     * @param packetId the packet identifier of its PUBLISH, or 0
+     * @param packetId the packet identifier of its PUBLISH, which {@link #retainRefusal} has admitted; or 0
      */
     public Routed route(Message published, int packetId) {
+        return route(published, packetId, packetId != 0 && published.qos() != QoS.AT_MOST_ONCE);
+    }
+
+    /** The same for a message without a packet for which {@link #retainRefusal} has found space. */
+    public Routed routeAdmitted(Message published) {
+        return route(published, 0, true);
+    }
+
+    private Routed route(Message published, int packetId, boolean isAdmitted) {
         assert loop.isInside();
         // what is retained is known again by its number
         Message numbered = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
         WriteStamp stamp = stampOf(numbered);
         if (stamp == null) {
-            return routeRetained(retain(numbered), packetId);
+            return routeRetained(retain(numbered, isAdmitted), packetId);
         }
         Message message = LinkedWrites.unstamped(numbered, stamp);
         return switch (retainCopy(message, stamp)) {
@@ -108,7 +117,7 @@ public final class LoopContext {
             return stamp.isRepair() ? LinkedWrites.Action.DROP : LinkedWrites.Action.ROUTE;
         }
         if (stamp.kind() == WriteStamp.Kind.UNKNOWN) {
-            return retain(message).retain() ? LinkedWrites.Action.ROUTE : LinkedWrites.Action.ROUTE_UNRETAINED;
+            return retain(message, false).retain() ? LinkedWrites.Action.ROUTE : LinkedWrites.Action.ROUTE_UNRETAINED;
         }
         RetainRefusal quota = exceedsRetainedShare(message) ? RetainRefusal.MEMORY : quotaRefusal(message);
         return services.retained().linkedWrites().accept(message, stamp, quota);
@@ -119,7 +128,7 @@ public final class LoopContext {
         assert loop.isInside();
         WriteStamp stamp = stampOf(message);
         if (stamp == null) {
-            return delivery.routeAgain(retain(message));
+            return delivery.routeAgain(retain(message, true));
         }
         Message plain = LinkedWrites.unstamped(message, stamp);
         boolean isRetained = retainCopy(plain, stamp) == LinkedWrites.Action.ROUTE;
@@ -136,20 +145,18 @@ public final class LoopContext {
     }
 
     /** Every message that enters the broker on this node passes here. Returns it as it is to be routed. */
-    private Message retain(Message published) {
+    private Message retain(Message published, boolean isAdmitted) {
         if (!published.retain()) {
             return published;
         }
         Message message = services.retained().linkedWrites().afterCopy(published);
         RetainRefusal refusal = services.retained().isAvailable() ? quotaRefusal(message) : null;
         if (refusal == null) {
-            services.retained().accept(message);
+            services.retained().accept(message, isAdmitted);
             return message;
         }
-        boolean replaces = services.retained().slot(message.topic()) != null;
-        services.retained().refuse(message, refusal);
-        // with RETAIN, the removal of the outdated message goes to other nodes
-        return replaces ? message : RetainedQuota.notRetained(message);
+        services.retained().incidents().refused(refusal, message);
+        return RetainedQuota.notRetained(message);
     }
 
     /** A QoS 1 or 2 message of a large owner is refused at its admission or not at all, because it may be acknowledged by now. */
@@ -163,7 +170,7 @@ public final class LoopContext {
         return RetainedQuota.refusalOf(services, message);
     }
 
-    /** A large owner may still replace its messages: a refusal would delete the outdated one. */
+    /** A large owner may still replace its messages. */
     private boolean refusesTopic(SpaceView.Store store, Message message) {
         return message.retain()
                 && message.payload().length > 0
@@ -181,29 +188,26 @@ public final class LoopContext {
     }
 
     /** Whether a message would add a topic to the last tenth of the retained index, for a large owner. */
-    public boolean exceedsRetainedShare(Message message) {
+    private boolean exceedsRetainedShare(Message message) {
         return refusesTopic(SpaceView.Store.RETAINED, message);
     }
 
-    /** Reports such a message of a publisher that cannot be told, and returns it as it is delivered. */
-    public Message withoutRetaining(Message message) {
-        if (stampOf(message) != null) {
-            // refused when it is routed
-            return message;
-        }
-        services.retained().incidents().refused(RetainRefusal.MEMORY, message);
-        return RetainedQuota.notRetained(message);
-    }
-
-    /** Why a message with RETAIN would not be retained now, or null. */
-    public RetainRefusal retainRefusal(Message message) {
+    /**
+     * Why a message with RETAIN would not be retained now, or null.
+     *
+     * @param mayOverdraw whether its publisher gets no acknowledgement before a full journal has space again
+     */
+    public RetainRefusal retainRefusal(Message message, boolean mayOverdraw) {
         WriteStamp stamp = stampOf(message);
         // a link's repair is dropped when it is routed, since its sender would retry it ahead of other messages
-        if (!services.retained().isAvailable() || (stamp != null && stamp.isRepair())) {
+        if (stamp != null && stamp.isRepair()) {
             return null;
         }
+        if (!services.retained().isAvailable()) {
+            return RetainRefusal.DISABLED;
+        }
         RetainRefusal refusal = exceedsRetainedShare(message) ? RetainRefusal.MEMORY : quotaRefusal(message);
-        return refusal == null ? services.retained().refusalOf(message) : refusal;
+        return refusal == null ? services.retained().refusalOf(message, mayOverdraw) : refusal;
     }
 
     /** Why a message must be rejected for lack of capacity anywhere in the cluster; null if it may be accepted. */

@@ -91,14 +91,9 @@ public final class SessionWills implements WillPublisher {
             loop().execute(accepted);
             return;
         }
-        DelayedMessages.Outcome outcome = delayed == null
-                ? DelayedMessages.Outcome.PUBLISH_NOW
-                : BrokerMessages.delay(context, message, delayed.seconds(), null, accepted);
-        if (outcome == DelayedMessages.Outcome.REFUSED) {
-            context.clientEvents().dropped(session, message, DropCause.DELAYED_LIMIT);
-            loop().execute(accepted);
-        }
-        if (outcome != DelayedMessages.Outcome.PUBLISH_NOW) {
+        if (delayed != null
+                && BrokerMessages.delay(context, message, delayed.seconds(), null, accepted)
+                        == DelayedMessages.Outcome.WAITS) {
             return;
         }
         Ticket ticket = context.route(message, 0).ticket();

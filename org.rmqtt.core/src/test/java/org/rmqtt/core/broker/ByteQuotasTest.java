@@ -122,18 +122,15 @@ class ByteQuotasTest {
     }
 
     @Test
-    void mqtt3CannotBeToldSoItsMessageIsDeliveredAndRaisesTheAlarm() {
-        TestClient subscriber = connect(TestClient.clean("a-subscriber"), "state/#");
+    void mqtt3CannotBeToldSoItIsDisconnectedAndTheOldValueStays() {
         TestClient publisher = connect(TestClient.clean("a-publisher"));
         publish(publisher, "state/1", "old");
-        publish(publisher, "state/1", "larger".repeat(500));
+        publisher.publish("state/1", "larger".repeat(500), AT_LEAST_ONCE);
 
-        // the first may also be replayed, since retained messages are selected just after SUBACK
-        until("both are delivered", () -> subscriber.taken().containsAll(List.of("old", "larger".repeat(500))));
+        until("the publisher is disconnected", () -> !publisher.isConnected());
+        assertThat(publisher.acknowledged()).containsExactly("old");
         assertThat(retainedAlarms()).containsExactly("tenant_bytes");
-        assertThat(usage("a").retainedMessages())
-                .as("the outdated value is gone")
-                .isZero();
+        assertThat(usage("a").retainedMessages()).isOne();
     }
 
     @Test

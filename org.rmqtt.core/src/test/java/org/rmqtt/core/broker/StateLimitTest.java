@@ -92,7 +92,7 @@ class StateLimitTest {
         until("the alarm is raised", () -> node.broker.stateMeter().alarm().isPresent());
         until(
                 "an alarm names the owner",
-                () -> node.broker.space().conditions().stream()
+                () -> node.broker.spaceAlarms().conditions().stream()
                         .anyMatch(alarm ->
                                 alarm.subject().equals("state") && alarm.text().contains("Largest owners: address")));
         node.resume(accepted.get(0));

@@ -10,9 +10,11 @@ import static org.rmqtt.test.support.Await.until;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.DeliveryInterceptor;
@@ -27,8 +29,10 @@ import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.api.tenant.TenantQuota;
 import org.rmqtt.api.tenant.TenantResolver;
+import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
+import org.rmqtt.core.session.Session;
 
 /** The core keeps tenants apart with any resolver. Clients here receive "topic=text". */
 class TenantIsolationTest {
@@ -173,6 +177,34 @@ class TenantIsolationTest {
     }
 
     @Test
+    void aRefusalNamesTheFullQueueOnlyWithinItsTenant() {
+        node.broker.registry().setWhenFull(WhenFull.REJECT);
+        node.broker.registry().setMaxQueueBytes(1);
+        connect("a", new TestClient("laptop"), "t").lose(true);
+        until("the client is offline", () -> !node.isOnline("$tenant/a/laptop"));
+        publish(connect("a", new TestClient("own")), "t", "fills it");
+        connect("b", new TestClient("other"));
+        connect(null, new TestClient("outsider"));
+        until("the queue is full", () -> node.broker.routing().full().contains("$tenant/a/laptop"));
+
+        assertThat(reasonString("$tenant/a/own")).isEqualTo("a queue for this topic is full: client \"laptop\"");
+        assertThat(reasonString("$tenant/b/other")).isEqualTo("a queue for this topic is full");
+        assertThat(reasonString("outsider")).isEqualTo("a queue for this topic is full");
+    }
+
+    private String reasonString(String publisher) {
+        Session session = node.broker.registry().get(publisher);
+        Message message = TestClient.message("$tenant/a/t", "m", AT_LEAST_ONCE, 1);
+        return CompletableFuture.supplyAsync(
+                        () -> session.context()
+                                .clientEvents()
+                                .rejections()
+                                .refused(session, message, Rejection.QUEUE_FULL),
+                        session.loop()::execute)
+                .join();
+    }
+
+    @Test
     void quotasCountOneTenant() {
         quota = new TenantQuota(1, 1, 1);
         TestClient neighbour = connect("b", new TestClient("c"));
@@ -182,14 +214,16 @@ class TenantIsolationTest {
         TestClient own = connect("a", TestClient.clean("c"));
 
         publish(own, "state/1", "m");
-        publish(own, "state/2", "m");
+        own.publish("state/2", "m", AT_LEAST_ONCE);
+        until("the publisher is disconnected", () -> !own.isConnected());
+        TestClient again = connect("a", TestClient.clean("c"));
 
         NodeRuntime runtime = new NodeRuntime(node.broker);
         assertThat(runtime.retained("$tenant/#", 0, 10))
                 .extracting(Message::topic)
                 .containsExactlyInAnyOrder("$tenant/a/state/1", "$tenant/b/state/1");
         until("the tenant is throttled", () -> {
-            own.publish("x", "m", AT_LEAST_ONCE);
+            again.publish("x", "m", AT_LEAST_ONCE);
             return runtime.counters().get("client.throttled") > 0;
         });
         until("the tenant's limit is the reason", () -> runtime.counters().get("throttled.tenant_rate_limit") > 0);

@@ -245,9 +245,9 @@ class RetainedEvictionTest {
         node.fill();
         journal.setRoom(false);
 
-        assertThat(node.retained.refusalOf(message("new", "v"))).isEqualTo(RetainRefusal.STORAGE);
-        assertThat(node.retained.refusalOf(message("t/1", "v"))).isNull();
-        assertThat(node.retained.refusalOf(message("t/1", ""))).isNull();
+        assertThat(node.retained.refusalOf(message("new", "v"), false)).isEqualTo(RetainRefusal.STORAGE);
+        assertThat(node.retained.refusalOf(message("t/1", "v"), false)).isNull();
+        assertThat(node.retained.refusalOf(message("t/1", ""), false)).isNull();
         List<Outcome> outcomes = new ArrayList<>();
         for (int i = 0; i < 110; i++) {
             outcomes.add(node.retained.accept(message("will/" + i, "v")));

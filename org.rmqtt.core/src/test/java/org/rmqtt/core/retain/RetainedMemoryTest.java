@@ -66,10 +66,10 @@ class RetainedMemoryTest {
     }
 
     @Test
-    void aValueThatCannotBeReplacedIsNotServedAnyLonger() {
+    void aRefusedMessageLeavesTheOldValue() {
         fill();
         assertThat(retained.accept(message("picture/0", 3 * PICTURE))).isEqualTo(Outcome.REFUSED);
-        assertThat(RetainedContent.select(retained, "picture/0", 0)).isEmpty();
+        assertThat(RetainedContent.select(retained, "picture/0", 0)).hasSize(1);
         assertThat(RetainedContent.select(retained, "picture/1", 0)).hasSize(1);
     }
 

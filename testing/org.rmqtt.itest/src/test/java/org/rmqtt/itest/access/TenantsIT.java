@@ -510,7 +510,7 @@ class TenantsIT {
         other.retain("first", 1, "m");
         small.retain("first", 1, "old");
         small.retain("first", 1, "replaced");
-        small.retain("second", 1, "one too many");
+        assertThat(small.retain("second", 1, "one too many")).isEqualTo(QUOTA_EXCEEDED);
         small.subscribe("#", 1);
         assertThat(next(small)).isEqualTo("first=replaced");
         small.expectNothing();

@@ -77,7 +77,11 @@ class DefaultLimitsIT {
             api.await("/brokers", answer -> answer.status() == 200);
             api.post("/mqtt/publish", "{\"topic\":\"t/api\",\"payload\":\"on\",\"qos\":1,\"retain\":true}");
             sensor.subscribe("clock", 1);
-            assertThat(sensor.publish("$delayed/3/clock", "later", 1).next()).isEqualTo("clock=later");
+            // the lifetime of a delayed message begins when it is due
+            api.post("/mqtt/publish", "{\"topic\":\"$delayed/2/clock\",\"payload\":\"api\",\"qos\":1}");
+            sensor.publish("$delayed/3/clock", "later", 1);
+            assertThat(sensor.next()).isEqualTo("clock=api");
+            assertThat(sensor.next()).isEqualTo("clock=later");
 
             assertThat(queued(broker)).containsExactly("t/state=on", "t/api=on");
             sensor.subscribe("t/#", 1);

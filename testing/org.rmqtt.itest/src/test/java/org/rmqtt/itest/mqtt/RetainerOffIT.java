@@ -70,7 +70,8 @@ class RetainerOffIT {
                             .at(1))
                     .isEqualTo(0x9A);
             try (Peer peer = client(4).connect(broker.port())) {
-                peer.retain("t", 1, "not kept");
+                peer.sendPublish(3, "t", 1, Props.none(), "not kept");
+                peer.closedWith();
             }
             expect(false);
             Api api = new Api(broker);

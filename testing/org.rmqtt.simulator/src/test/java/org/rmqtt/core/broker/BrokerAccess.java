@@ -12,6 +12,7 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.plugin.HooksAccess;
+import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.state.Claimant;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
@@ -84,6 +85,11 @@ public final class BrokerAccess {
     /** Sets {@code mqtt.delayed_publish_max}; further messages are refused. */
     public static void setMaxDelayed(Broker broker, int messages) {
         broker.delayed().configure(messages, false);
+    }
+
+    /** What the components of {@code rmqtt-retainer} configure. */
+    public static RetainedMessages retained(Broker broker) {
+        return broker.retained();
     }
 
     /** Sets {@code mqtt.store_full.session_expiry_interval}. */

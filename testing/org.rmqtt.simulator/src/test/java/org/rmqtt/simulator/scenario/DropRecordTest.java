@@ -69,20 +69,16 @@ class DropRecordTest extends ClusterScenario {
         assertThat(drops()).containsExactly("3 session expired");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void soDoesAWillBeyondTheLimitOfDelayedMessages(boolean isClean) {
+    @Test
+    void aDelayedMessageBeyondTheLimitIsRecordedForItsPublisher() {
         create(1, SimCluster.Settings.of(1)).start();
-        BrokerAccess.setMaxDelayed(broker(1), 1);
-        publish(clean("scheduler", 1), "$delayed/600/t", "command");
-        SimClient pump = new SimClient(cluster, "pump", isClean)
-                .withWill(QoS.AT_LEAST_ONCE)
-                .withWillPrefix("$delayed/1/will/");
-        connect(pump, 1);
+        BrokerAccess.setMaxDelayed(broker(1), 0);
+        SimClient pump = clean("pump", 1);
 
-        pump.close();
+        pump.publish("$delayed/600/t", "command", QoS.AT_LEAST_ONCE);
         settle();
 
+        assertThat(pump.isConnected()).isFalse();
         assertThat(drops()).containsExactly("1 delayed limit");
     }
 

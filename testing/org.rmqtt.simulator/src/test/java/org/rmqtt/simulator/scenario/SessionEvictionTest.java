@@ -124,13 +124,34 @@ class SessionEvictionTest extends ClusterScenario {
         subscriber("idle", "nothing", 1).disconnect();
         loadPages(200, false);
 
-        assertThat(drops("idle")).extracting(DropView.Cause::reason).containsExactly("session evicted");
+        assertThat(exists("page0")).isFalse();
+        assertThat(exists("idle")).isTrue();
         assertThat(connected.isConnected()).isTrue();
         assertThat(exists("$link/site")).isTrue();
         assertThat(drops(InnerIds.feed(0, InnerIds.WORK_QUEUE + "jobs"))).isEmpty();
         SimClient worker = clean("worker", 1);
         worker.subscribe("$share/$queue:jobs/jobs", QoS.AT_LEAST_ONCE);
         expect(worker, "m0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false", "3, true", "3, false"})
+    void oneLargeOwnerIsStoppedOrEvictedInsteadOfTheSmallSessions(int nodes, boolean isConnected) {
+        start(nodes, AGE);
+        for (int i = 0; i < 6; i++) {
+            subscriber("device" + i, "commands/" + i, 1 + i % nodes).disconnect();
+            accepts("commands/" + i);
+        }
+        SimClient large = subscriber("large", "images", nodes);
+        large.acknowledgeManually(message -> {});
+        if (!isConnected) {
+            large.disconnect();
+        }
+
+        assertThat(IntStream.range(0, 150).allMatch(i -> accepts("images"))).isEqualTo(!isConnected);
+        cluster.scheduler().runFor(30_000);
+        assertThat(exists("large")).isEqualTo(isConnected);
+        assertThat(IntStream.range(0, 6)).allMatch(i -> exists("device" + i));
     }
 
     @Test

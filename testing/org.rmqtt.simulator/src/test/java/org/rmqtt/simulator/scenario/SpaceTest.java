@@ -175,6 +175,54 @@ class SpaceTest extends BroadcastScenario {
                 .doesNotContain("other files");
     }
 
+    /** Polls once a second, as the alarms do. */
+    private List<String> alarmsAfter(int seconds, Runnable eachSecond) {
+        for (int i = 0; i < seconds; i++) {
+            eachSecond.run();
+            BrokerAccess.alarms(broker(1), "space");
+            settle();
+        }
+        return BrokerAccess.alarms(broker(1), "space");
+    }
+
+    @Test
+    void theAlarmComesAtHalfOfTheJournalAndNamesTheCommandThatEndsIt() {
+        start(1);
+        limitJournals();
+        offline("laptop", "camera", 1);
+        SimClient camera = publisher("camera", 1);
+        IntStream.range(0, 45).forEach(i -> accepts(camera, "camera", false, SIZE));
+        assertThat(alarmsAfter(60, () -> {})).isEmpty();
+
+        IntStream.range(0, 20).forEach(i -> accepts(camera, "camera", false, SIZE));
+        assertThat(alarmsAfter(3, () -> {}))
+                .singleElement()
+                .asString()
+                .contains("Largest owners: client \"laptop\"")
+                .endsWith("rmqttd shell kick laptop");
+
+        await(runtime(1).kick("laptop"));
+        assertThat(alarmsAfter(3, () -> {})).isEmpty();
+    }
+
+    @Test
+    void theAlarmComesEarlierForABacklogThatKeepsGrowingButNotForTrafficThatIsConsumed() {
+        start(1);
+        limitJournals();
+        SimClient laptop = offline("laptop", "camera", 1);
+        connect(laptop, 1);
+        SimClient camera = publisher("camera", 1);
+        assertThat(alarmsAfter(60, () -> accepts(camera, "camera", false, SIZE / 2)))
+                .isEmpty();
+
+        laptop.disconnect();
+        assertThat(alarmsAfter(45, () -> accepts(camera, "camera", false, SIZE / 2)))
+                .singleElement()
+                .asString()
+                .containsPattern("At its present growth it is full in [23] min")
+                .contains("laptop");
+    }
+
     @Test
     void aLargeQueueStaysClosedAfterARestartUntilItIsDeleted() {
         start(1);
@@ -392,8 +440,7 @@ class SpaceTest extends BroadcastScenario {
         broker(nodes).memory().setLimit(2 << 20);
         SimClient reader = offline("reader", "due", 1);
         SimClient planner = publisher("planner", nodes);
-        int delayed = untilRefused(i -> accepts(planner, "$delayed/60/due", false, 4000)
-                && await(runtime(nodes).delayed()).size() > i);
+        int delayed = untilRefused(i -> accepts(planner, "$delayed/60/due", false, 4000));
         SpaceOwner owner = onlyLargeOwner(nodes, Store.DELAYED);
         assertThat(accepts(publisher("other", nodes), "$delayed/60/due", false, 4000))
                 .isTrue();
@@ -401,10 +448,8 @@ class SpaceTest extends BroadcastScenario {
 
         restart();
         connect(reader, 1);
-        // the first one was over the limit, and so was published at once
-        expect(reader, "m" + delayed);
         cluster.scheduler().runFor(60_000);
-        expect(reader, "m" + delayed, "m0");
+        expect(reader, "m0");
     }
 
     @ParameterizedTest

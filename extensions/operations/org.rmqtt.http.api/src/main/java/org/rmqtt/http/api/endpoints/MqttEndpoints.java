@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.mqtt.Message;
@@ -37,7 +38,7 @@ public final class MqttEndpoints {
     /** A page of retained messages ends early, with has_more, when its payloads reach this size. */
     private static final long MAX_PAGE_BYTES = 16 << 20;
 
-    private static final Pattern DELAYED = Pattern.compile("\\$delayed/\\d{1,9}/.+");
+    private static final Pattern DELAYED = Pattern.compile("\\$delayed/(\\d{1,9})/.+");
     private static final List<String> SUBSCRIBE_FIELDS = List.of("clientid", "topic", "topics", "qos");
     private static final List<String> UNSUBSCRIBE_FIELDS = List.of("clientid", "topic");
     private static final List<String> PUBLISH_FIELDS =
@@ -206,12 +207,13 @@ public final class MqttEndpoints {
         Origin origin = new Origin(Origin.Kind.ADMIN, queries.self(), body.word("clientid", "system"), null, null);
         List<Message> messages = new ArrayList<>();
         try {
-            MessageProperties properties = properties(body.object("properties"), retain);
+            MessageProperties properties = properties(body.object("properties"));
             if (properties.hasControl()) {
                 throw ApiException.bad("a property contains a control character, which makes many clients disconnect");
             }
             for (String topic : topics) {
-                messages.add(new Message(topic, payload, qos, retain, properties, origin, BrokerTime.millis()));
+                MessageProperties its = retain ? properties : withDefaultExpiry(properties, topic);
+                messages.add(new Message(topic, payload, qos, retain, its, origin, BrokerTime.millis()));
             }
         } catch (IllegalArgumentException e) {
             throw ApiException.bad(e.getMessage());
@@ -250,7 +252,18 @@ public final class MqttEndpoints {
         }
     }
 
-    private MessageProperties properties(Body given, boolean retain) {
+    /** The configured lifetime of a delayed message begins when it is due. */
+    private MessageProperties withDefaultExpiry(MessageProperties properties, String topic) {
+        long seconds = expirySeconds.getAsLong();
+        if (properties.hasExpiry() || seconds == MessageProperties.NO_EXPIRY) {
+            return properties;
+        }
+        Matcher delayed = DELAYED.matcher(topic);
+        long delay = delayed.matches() ? Long.parseLong(delayed.group(1)) : 0;
+        return properties.withExpiry(Math.min(MAX_EXPIRY, seconds + delay));
+    }
+
+    private MessageProperties properties(Body given) {
         given.only(PROPERTIES);
         List<UserProperty> users = given.pairs("user_properties").stream()
                 .map(pair -> new UserProperty(pair[0], pair[1]))
@@ -266,7 +279,7 @@ public final class MqttEndpoints {
         given.number("topic_alias", 0, 0, MAX_ALIAS);
         return new MessageProperties(
                 given.number("payload_format_indicator", 0, 0, 1) == 1 || given.flag("is_utf8_payload", false),
-                lifetime > 0 ? lifetime : retain ? MessageProperties.NO_EXPIRY : expirySeconds.getAsLong(),
+                lifetime > 0 ? lifetime : MessageProperties.NO_EXPIRY,
                 given.word("content_type", null),
                 responseTopic,
                 correlation == null ? null : correlation.getBytes(StandardCharsets.UTF_8),
