@@ -267,8 +267,10 @@ public final class DelayedMessages {
         return !isLargeOwner && fits(weightOf(message));
     }
 
+    /** An empty store accepts one message although others use the memory, so a publisher waits only until earlier messages are due. */
     private boolean fits(long weight) {
-        return budget.admits(parts() * budget.held(Holder.DELAYED), weight, 1);
+        return budget.admits(parts() * budget.held(Holder.DELAYED), weight, 1)
+                || (count.get() == 0 && weight <= budget.limit() / 2);
     }
 
     /**
