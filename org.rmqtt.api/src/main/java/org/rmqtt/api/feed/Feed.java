@@ -61,6 +61,11 @@ public interface Feed extends AutoCloseable {
     /** Whether this node reads the feed now. */
     boolean isHere();
 
+    /** The state that is stored with the queue; empty unless this node reads the feed. */
+    default Optional<FeedState> state() {
+        return Optional.empty();
+    }
+
     /** While it is paused the queue grows, and no batch comes. */
     void setPaused(boolean paused);
 

@@ -28,6 +28,16 @@ public interface Publisher extends AutoCloseable {
     }
 
     /**
+     * Publishes a QoS 2 message with the {@linkplain Message#number number} that it has. A persistent session that has accepted this number
+     * before discards it, so the caller may repeat the message after a crash. Numbers must begin at a random value and rise by one.
+     *
+     * @param recorded this message and all later ones wait until it completes, which means that the caller has persisted the number. If it
+     *     fails, the publisher is closed
+     * @return as for {@link #publish}
+     */
+    CompletionStage<Void> publishOnce(Message message, Duration delay, CompletionStage<?> recorded);
+
+    /**
      * Appends a message to the queue of one feed, on whichever node has it. It gets QoS 1, a new number and the topic {@link Feed#APPENDED}.
      * No subscriber and no interceptor sees it.
      *

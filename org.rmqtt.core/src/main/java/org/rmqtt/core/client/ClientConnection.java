@@ -659,12 +659,19 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         closeLink();
     }
 
+    void completeRoutedPublishes() {
+        if (session.unreleased().size() > 0) {
+            session.inbox().received().completeRouted();
+        }
+    }
+
     /** Once a second. */
     void tick(long nowNanos, long nowMillis) {
         assert connection.loop().isInside();
         if (!keepAlive.check(nowNanos)) {
             session.outbound().inflightMessages().retry(LoopConnections.TICK_MILLIS);
             session.outbound().inflightMessages().prepareForPing(++secondsSincePing);
+            completeRoutedPublishes();
         }
         review.tick(nowMillis);
         if (link != null) {

@@ -105,6 +105,7 @@ final class DisconnectFlow {
         boolean sendWill = withWill && !isWillDiscarded && !client.review().isWillDenied();
         Session session = client.session();
         LoopContext context = client.context();
+        client.completeRoutedPublishes();
         client.disconnected(reason, detail);
         session.detach(detail);
         if (expirySeconds > 0) {

@@ -100,6 +100,11 @@ public abstract class InnerConnection implements Connection {
         client.publishes().onInner(message, packetId, delaySeconds);
     }
 
+    /** The same with the number that it has. */
+    protected final void sayNumbered(Message message, int packetId, long delaySeconds) {
+        client.publishes().onInner(message, message.number(), packetId, delaySeconds);
+    }
+
     /** {@link #isWritable()} may have turned true. */
     protected void goOn() {
         if (isConnected) {

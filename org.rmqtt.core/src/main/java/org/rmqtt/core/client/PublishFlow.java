@@ -119,7 +119,7 @@ final class PublishFlow {
             return;
         }
         if (packet.qos() == QoS.EXACTLY_ONCE) {
-            if (received().arrive(packet.packetId(), packet.topic(), packet.payload())) {
+            if (received().arrive(packet.packetId(), packet.topic(), packet.payload(), packet.dup())) {
                 session.unreleased().remove(packet.packetId());
                 received().release(packet.packetId());
             }
@@ -149,8 +149,12 @@ final class PublishFlow {
 
     /** A message of a plug-in, which is answered with PUBACK whatever its QoS. */
     void onInner(Message message, int packetId, long delaySeconds) {
-        Message numbered = MessageTime.fromPlugin(message, context.env())
-                .withNumber(context.delivery().nextNumber());
+        onInner(message, context.delivery().nextNumber(), packetId, delaySeconds);
+    }
+
+    /** The same with a number that the plug-in has chosen, by which duplicate filters recognize a repeat. */
+    void onInner(Message message, long number, int packetId, long delaySeconds) {
+        Message numbered = MessageTime.fromPlugin(message, context.env()).withNumber(number);
         if (DirectTopics.isAppended(message.topic())) {
             accept(numbered, QoS.AT_LEAST_ONCE, packetId, NOW);
         } else {

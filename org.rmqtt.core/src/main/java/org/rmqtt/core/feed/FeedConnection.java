@@ -21,6 +21,7 @@ import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.FeedState;
 import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
@@ -39,6 +40,7 @@ import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.inbox.ReaderState;
 import org.rmqtt.core.session.FeedQueue;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.BrokerState;
@@ -57,6 +59,7 @@ class FeedConnection extends InnerConnection {
     private final Set<String> filters;
     private final Consumer<Feed.Batch> reader;
     private final Runnable whenChanged;
+    private final ConnectionState state;
     /** What is not acknowledged, the oldest first. */
     private final Set<Part> parts = new LinkedHashSet<>();
 
@@ -150,6 +153,7 @@ class FeedConnection extends InnerConnection {
         this.filters = filters;
         this.reader = reader;
         this.whenChanged = whenChanged;
+        this.state = new ConnectionState(this, settings.name());
     }
 
     /** Connects; this and all that follows up to {@link #connected} on any thread. */
@@ -247,7 +251,22 @@ class FeedConnection extends InnerConnection {
         });
     }
 
-    private void look() {
+    FeedState state() {
+        return state;
+    }
+
+    /** Runs an action on the loop, or another one if the connection has ended. */
+    void withState(Consumer<ReaderState> action, Runnable otherwise) {
+        onLoop(() -> {
+            if (isConnected()) {
+                action.accept(session().inbox().readerState());
+            } else {
+                otherwise.run();
+            }
+        });
+    }
+
+    void look() {
         Feed.Queue waiting = session().outbound().feed().view();
         long oldest = parts.stream()
                 .mapToLong(part -> part.all.get(part.cursor).createdMillis())
@@ -343,6 +362,7 @@ class FeedConnection extends InnerConnection {
     @Override
     protected void closed() {
         parts.clear();
+        state.closed();
     }
 
     @Override

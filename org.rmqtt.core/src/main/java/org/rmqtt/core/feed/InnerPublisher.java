@@ -37,8 +37,13 @@ final class InnerPublisher extends InnerConnection implements Publisher {
     private static final long MOST_BYTES = 256L << 20;
     private static final int IN_A_TURN = 256;
 
-    /** The feed is null for a message that is published. */
-    private record Waiting(Message message, long delaySeconds, NodeFeed feed, CompletableFuture<Void> done) {}
+    /** The feed is null for a message that is published, and {@code recorded} unless it keeps its number. */
+    private record Waiting(
+            Message message,
+            long delaySeconds,
+            NodeFeed feed,
+            CompletableFuture<?> recorded,
+            CompletableFuture<Void> done) {}
 
     private final Queue<Waiting> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicInteger messages = new AtomicInteger();
@@ -59,15 +64,27 @@ final class InnerPublisher extends InnerConnection implements Publisher {
 
     @Override
     public CompletionStage<Void> publish(Message message, Duration delay) {
+        return publish(message, delay, null);
+    }
+
+    @Override
+    public CompletionStage<Void> publishOnce(Message message, Duration delay, CompletionStage<?> recorded) {
+        CompletableFuture<?> gate = recorded.toCompletableFuture();
+        CompletionStage<Void> done = publish(message, delay, gate);
+        var unused = gate.whenComplete((result, failure) -> call());
+        return done;
+    }
+
+    private CompletionStage<Void> publish(Message message, Duration delay, CompletableFuture<?> recorded) {
         if (!Topics.isValidName(message.topic())) {
             throw new IllegalArgumentException("the topic is empty, too long, or contains a wildcard");
         }
-        return submit(new Waiting(message, delay.toSeconds(), null, new CompletableFuture<>()));
+        return submit(new Waiting(message, delay.toSeconds(), null, recorded, new CompletableFuture<>()));
     }
 
     @Override
     public CompletionStage<Void> append(Feed feed, Message message) {
-        return submit(new Waiting(message, 0, (NodeFeed) feed, new CompletableFuture<>()));
+        return submit(new Waiting(message, 0, (NodeFeed) feed, null, new CompletableFuture<>()));
     }
 
     private CompletionStage<Void> submit(Waiting waiting) {
@@ -102,14 +119,21 @@ final class InnerPublisher extends InnerConnection implements Publisher {
                 return;
             }
             Waiting next = unsent.element();
+            if (next.recorded != null && !next.recorded.isDone()) {
+                break;
+            }
             Optional<Message> message = next.feed == null ? Optional.of(next.message) : addressed(next);
-            if (message.isEmpty()) {
+            if (message.isEmpty() || (next.recorded != null && next.recorded.isCompletedExceptionally())) {
                 close();
                 return;
             }
             sent.add(unsent.remove());
             packetId = packetId % 0xFFFF + 1;
-            say(message.get(), packetId, next.delaySeconds);
+            if (next.recorded == null) {
+                say(message.get(), packetId, next.delaySeconds);
+            } else {
+                sayNumbered(message.get(), packetId, next.delaySeconds);
+            }
         }
         if (isClosed() || isEnding && !isConnected()) {
             closed();

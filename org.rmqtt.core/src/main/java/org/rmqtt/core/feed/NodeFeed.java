@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.FeedState;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.state.InnerIds;
 
@@ -211,6 +212,15 @@ class NodeFeed implements Feed {
     @Override
     public boolean isHere() {
         return connections().anyMatch(FeedConnection::isConnected);
+    }
+
+    @Override
+    public Optional<FeedState> state() {
+        return Stream.concat(Stream.ofNullable(target), seats())
+                .flatMap(seat -> seat.connection().stream())
+                .filter(FeedConnection::isConnected)
+                .findFirst()
+                .map(FeedConnection::state);
     }
 
     @Override

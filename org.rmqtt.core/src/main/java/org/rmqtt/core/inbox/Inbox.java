@@ -56,6 +56,7 @@ public final class Inbox {
     // null until they are needed
     private DuplicateFilter duplicates;
     private ReceivedPublishes received;
+    private ReaderState readerState;
     private Checkpoints checkpoints;
     private UnloadedInflight unloaded;
     private DroppedNumbers dropped;
@@ -105,15 +106,25 @@ public final class Inbox {
         return received;
     }
 
+    /** What the reader of a feed stores with its queue. */
+    public ReaderState readerState() {
+        readerState = readerState == null ? new ReaderState(this) : readerState;
+        return readerState;
+    }
+
     /** Stores to a log from now on. */
     public void open(InboxLog newLog) {
         log = newLog;
         storedWindow = NO_WINDOW;
         isRecovering = false;
+        if (readerState != null) {
+            readerState.persistAll();
+        }
     }
 
     /** Continues with recovered content, and returns what the session has to queue. */
     public RecoveredContent open(InboxLog newLog, InboxLoader loader) {
+        readerState = null;
         open(newLog);
         RecoveredContent content = loader.restore(this);
         if (dropped != null) {

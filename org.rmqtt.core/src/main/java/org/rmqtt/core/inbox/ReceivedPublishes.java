@@ -41,6 +41,12 @@ public final class ReceivedPublishes {
 
         /** What the acknowledgement waits for if this node has routed the message, or null. */
         Ticket ticket;
+
+        /** Whether this node has routed the message, and its record still has the number. */
+        boolean isRouted;
+
+        /** Whether it may be from a backup, so that its exchange may have been completed since. */
+        boolean isRestored;
     }
 
     ReceivedPublishes(Inbox inbox) {
@@ -48,6 +54,10 @@ public final class ReceivedPublishes {
     }
 
     void restore(long record, KeptReceivedProto proto) {
+        if (proto.hasFeedState()) {
+            inbox.readerState().restore(record, proto.getFeedState());
+            return;
+        }
         Received known = new Received();
         known.number = proto.getNumber();
         known.fingerprint = proto.getFingerprint();
@@ -56,6 +66,11 @@ public final class ReceivedPublishes {
                 .toList();
         known.record = record;
         drop(received.put(proto.getPacketId(), known));
+    }
+
+    /** The session has been recovered after a restore. */
+    public void markRestored() {
+        received.values().forEach(known -> known.isRestored = true);
     }
 
     /** The packet identifiers. */
@@ -69,7 +84,7 @@ public final class ReceivedPublishes {
      * @return whether its packet identifier is still held for another message. The client has then completed that exchange after the backup
      *     from which this node was restored, or has lost its own state
      */
-    public boolean arrive(int packetId, String topic, byte[] payload) {
+    public boolean arrive(int packetId, String topic, byte[] payload, boolean isDup) {
         if (!inbox.isPersistent()) {
             return false;
         }
@@ -78,7 +93,11 @@ public final class ReceivedPublishes {
         arrivedPacketId = packetId;
         arrivedFingerprint = ((long) topic.hashCode() << Integer.SIZE) | checksum.getValue();
         Received known = received.get(packetId);
-        return known != null && known.fingerprint != 0 && known.fingerprint != arrivedFingerprint;
+        if (known == null) {
+            return false;
+        }
+        // otherwise DUP is ignored, because some clients retransmit without it
+        return (known.isRestored && !isDup) || (known.fingerprint != 0 && known.fingerprint != arrivedFingerprint);
     }
 
     /**
@@ -151,6 +170,7 @@ public final class ReceivedPublishes {
             write(packetId, known);
         }
         known.number = 0;
+        known.isRouted = true;
         known.ticket = ticket;
         if (!inbox.journal().node().isReplicated()) {
             known.ticket = ticket == null ? new Ticket() : ticket;
@@ -176,6 +196,21 @@ public final class ReceivedPublishes {
     public void complete(int packetId) {
         if (inbox.isPersistent()) {
             write(packetId, new Received());
+        }
+    }
+
+    /**
+     * Persists which messages all subscribers have, so that a retransmission after a restart is not routed again: a clean session has no
+     * duplicate filter that would recognize it. This is deferred, because PUBREL usually drops the record first.
+     */
+    public void completeRouted() {
+        List<Integer> done = received.entrySet().stream()
+                .filter(each -> each.getValue().isRouted && pending(each.getKey()) == null)
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!done.isEmpty()) {
+            done.forEach(this::complete);
+            inbox.log().sync();
         }
     }
 

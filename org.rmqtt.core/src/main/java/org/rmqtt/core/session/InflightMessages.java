@@ -104,9 +104,13 @@ public final class InflightMessages {
         JournalAttachment journal =
                 session().context().delivery().persistence().journal().node().current();
         long restored = journal == null ? 0 : journal.restoredMillis();
-        if (restored != 0
-                && session().kind() == SessionKind.Client.ORDINARY
-                && session().context().env().systemMillis() - restored < PacketIdRelease.PERIOD.toMillis()) {
+        if (restored == 0 || session().context().env().systemMillis() - restored >= PacketIdRelease.PERIOD.toMillis()) {
+            return;
+        }
+        if (session().unreleased().size() > 0) {
+            session().inbox().received().markRestored();
+        }
+        if (session().kind() == SessionKind.Client.ORDINARY) {
             idRelease = new PacketIdRelease(session().loop(), this::releaseUnused, outbound::drain);
             // after another restart, the new messages must not count as sent within the window of the backup
             persistSent();

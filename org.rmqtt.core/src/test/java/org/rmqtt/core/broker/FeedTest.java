@@ -107,6 +107,24 @@ class FeedTest {
     }
 
     @Test
+    void aNumberedMessageWaitsUntilItIsRecordedAndIsQueuedOnce() throws InterruptedException {
+        Feed feed = open(bounded(10, 1000), batches::add);
+        CompletableFuture<Void> recorded = new CompletableFuture<>();
+        try (Publisher publisher = node().publisher("p")) {
+            for (int i = 0; i < 2; i++) {
+                var unused =
+                        publisher.publishOnce(message(0, QoS.EXACTLY_ONCE).withNumber(77), Duration.ZERO, recorded);
+            }
+            CompletionStage<Void> behind = publisher.publish(message(1, QoS.AT_LEAST_ONCE), Duration.ZERO);
+            publish(-1, 0, QoS.AT_LEAST_ONCE);
+            assertThat(behind).isNotDone();
+            recorded.complete(null);
+            await(behind);
+        }
+        expect(feed, -1, 2);
+    }
+
+    @Test
     void whatOnlyTheJournalHasCountsInBytesAndComesInOrder() throws InterruptedException {
         Feed feed = open(bounded(1000, 150_000), batches::add);
         publish(0, 30_000, QoS.AT_LEAST_ONCE);

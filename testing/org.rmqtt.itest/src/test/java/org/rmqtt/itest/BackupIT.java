@@ -131,6 +131,7 @@ class BackupIT {
                 meter.subscribe("unused", 1);
                 beginExchange(meter, 8, "after", "open");
                 beginExchange(meter, 9, "after", "completed");
+                beginExchange(meter, 10, "after", "same");
             }
             String operator = api(broker)
                     .post("/tokens", "{\"name\":\"night-shift\",\"scope\":\"operate\",\"duration\":\"forever\"}")
@@ -173,14 +174,18 @@ class BackupIT {
         publisher.awaitAck(5, packetId);
     }
 
-    /** The publisher retransmits one message of the backup, and reuses the packet identifier of another. */
+    /** The publisher retransmits one message of the backup, and reuses the packet identifiers of two others, once for the same content. */
     private static void assertOnlyNewMessagesAreDelivered(BrokerProcess broker, Peer reader) throws IOException {
         try (Peer meter = Peer.of(4, "meter").notClean().connect(broker.port())) {
-            beginExchange(meter, 8, "after", "open");
-            beginExchange(meter, 9, "after", "new");
+            meter.sendPublish(8 | 4, "after", 8, Props.none(), "open");
+            meter.awaitAck(5, 8);
+            meter.sendPublish(8 | 4, "after", 9, Props.none(), "new");
+            meter.awaitAck(5, 9);
+            beginExchange(meter, 10, "after", "same");
             meter.publish("after", 1, "last");
         }
-        assertThat(takeAfterRelease(reader, 5)).containsExactly("queued", "open", "completed", "new", "last");
+        assertThat(takeAfterRelease(reader, 7))
+                .containsExactly("queued", "open", "completed", "same", "new", "same", "last");
     }
 
     /** The subscriber holds every packet identifier, as from exchanges after the backup, and discards a new QoS 2 message with a held one. */

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.rmqtt.api.link.LinkIds;
@@ -31,6 +32,7 @@ public final class Arrival {
     private final Map<String, String> headers = new HashMap<>();
     private final List<UserProperty> users = new ArrayList<>();
     private byte[] payload;
+    private Identity identity;
     private Origin origin;
     private MessageProperties properties;
     private Variables variables;
@@ -190,4 +192,19 @@ public final class Arrival {
             return text.getBytes(UTF_8);
         }
     }
+
+    /**
+     * Has the next QoS 2 message that is made of this arrival {@linkplain org.rmqtt.api.feed.Publisher#publishOnce published once}, under a
+     * number that the link persists.
+     */
+    public void identify(long number, CompletionStage<?> recorded) {
+        identity = new Identity(number, recorded);
+    }
+
+    /** Null unless {@link #identify} was called. */
+    Identity identity() {
+        return identity;
+    }
+
+    record Identity(long number, CompletionStage<?> recorded) {}
 }

@@ -103,6 +103,9 @@ final class Bridge implements BridgeControl {
                         ? runtime.dynamicFeed(queue, outlet::offer)
                         : runtime.feed(queue, outlet::offer);
         site.setFeed(feed);
+        if (feed == null && plugin.storesState(settings)) {
+            site.openStateFeed();
+        }
         flow(false);
         deadLetters = settings.number("dead_letters.max_messages") == 0
                 ? null
@@ -226,6 +229,9 @@ final class Bridge implements BridgeControl {
             }
             if (deadLetters != null) {
                 deadLetters.awaitReady();
+            }
+            if (site.stateFeed() != null) {
+                site.stateFeed().ready().toCompletableFuture().get();
             }
             if (link == null) {
                 linkNode = actsFor(cluster);
@@ -397,6 +403,9 @@ final class Bridge implements BridgeControl {
             Thread.currentThread().interrupt();
         }
         site.closeInlets();
+        if (site.stateFeed() != null) {
+            site.stateFeed().close();
+        }
         if (feed != null) {
             feed.close();
         }

@@ -123,6 +123,11 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         return false;
     }
 
+    /** Whether a bridge needs {@link Site#state} even if each node runs it, so that it has no queue. */
+    protected boolean storesState(Table bridge) {
+        return false;
+    }
+
     /** The plug-in is being activated, and has no settings yet. */
     protected void starting(BundleContext context) {}
 

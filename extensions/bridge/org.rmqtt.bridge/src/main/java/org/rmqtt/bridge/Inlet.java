@@ -135,7 +135,7 @@ public final class Inlet {
             }
             reserved.check(topic);
             Message reshaped = mapping.reshape(message, results);
-            publish(site.options().marksLoops() ? site.trail().mark(reshaped) : reshaped, arrival.delay())
+            publish(site.options().marksLoops() ? site.trail().mark(reshaped) : reshaped, arrival)
                     .thenRun(() -> {
                         site.meters().add(Meters.Count.RECEIVED, 1);
                         site.meters().waited(message.createdMillis());
@@ -244,6 +244,14 @@ public final class Inlet {
 
     private CompletableFuture<Void> append(Feed feed, Rejection letter) {
         return submit(to -> to.append(feed, letter.encode(site.runtime().nodeId(), BrokerTime.millis())));
+    }
+
+    private CompletableFuture<Void> publish(Message message, Arrival arrival) {
+        Arrival.Identity identity = arrival.identity();
+        return identity == null || message.qos() != QoS.EXACTLY_ONCE
+                ? publish(message, arrival.delay())
+                : submit(to ->
+                        to.publishOnce(message.withNumber(identity.number()), arrival.delay(), identity.recorded()));
     }
 
     private CompletableFuture<Void> publish(Message message, Duration delay) {

@@ -98,6 +98,9 @@ final class Load {
             outlet.site().meters().waited(parcel.queuedMillis);
             batch.acknowledge();
         }
+        if (isLast) {
+            dequeued(new BitSet());
+        }
         return true;
     }
 
@@ -118,6 +121,23 @@ final class Load {
                 acknowledged.set(place);
                 batch.acknowledgeOne(place);
             }
+        }
+        dequeued(pending);
+    }
+
+    /** Runs the actions of all parcels but those at some places. */
+    private void dequeued(BitSet pending) {
+        List<Runnable> actions = new ArrayList<>();
+        synchronized (this) {
+            for (Parcel parcel : parcels) {
+                if (parcel.onDequeued != null && !pending.get(parcel.place)) {
+                    actions.add(parcel.onDequeued);
+                    parcel.onDequeued = null;
+                }
+            }
+        }
+        if (!isWithdrawn()) {
+            actions.forEach(Runnable::run);
         }
     }
 

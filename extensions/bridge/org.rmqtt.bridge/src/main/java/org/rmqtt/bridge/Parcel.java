@@ -73,6 +73,9 @@ public final class Parcel {
     boolean wasSent;
     private volatile Object note;
 
+    /** Guarded by the lock of the load; null if there is none. */
+    Runnable onDequeued;
+
     Parcel(Load load, Source source, int index, Route route) {
         this.load = load;
         this.place = source.place;
@@ -185,6 +188,16 @@ public final class Parcel {
     /** Notes something for the next try. */
     public void note(Object newNote) {
         note = newNote;
+    }
+
+    /**
+     * Sets an action for when its message has been acknowledged to the feed, which waits for the message's other parcels. Call it before the
+     * parcel is settled. The action runs on any thread, and not at all if the message is withdrawn.
+     */
+    public void whenDequeued(Runnable action) {
+        synchronized (load) {
+            onDequeued = action;
+        }
     }
 
     /** The other side has it. */

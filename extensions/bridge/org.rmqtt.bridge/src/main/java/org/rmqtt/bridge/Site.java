@@ -18,6 +18,8 @@ import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.FeedState;
 import org.rmqtt.api.host.Host;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -45,6 +47,7 @@ public final class Site {
     private volatile Inlet deadLetterInlet;
     private volatile String node;
     private volatile Feed feed;
+    private volatile Feed stateFeed;
     private volatile LongSupplier oldestPending = () -> Long.MAX_VALUE;
 
     /** Null in a test, and if dead letters are not stored. */
@@ -238,6 +241,24 @@ public final class Site {
 
     Optional<Message> newest() {
         return feed == null ? Optional.empty() : feed.newest();
+    }
+
+    /** The state that is stored with the bridge's queue; empty if it has none, or if this node does not read it. */
+    public Optional<FeedState> state() {
+        Feed holder = feed == null ? stateFeed : feed;
+        return holder == null ? Optional.empty() : holder.state();
+    }
+
+    /** Gives a bridge without a queue a feed that only holds its state on this node. */
+    void openStateFeed() {
+        stateFeed = runtime.feed(
+                new FeedSettings(name(), Set.of(), Set.of(), 1, 1, 1, Duration.ofDays(7), true),
+                Feed.Batch::acknowledge);
+    }
+
+    /** Null unless {@link #openStateFeed} was called. */
+    Feed stateFeed() {
+        return stateFeed;
     }
 
     /** The outgoing queue. */

@@ -3,7 +3,9 @@ package org.rmqtt.bridge;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +25,9 @@ public final class LinkDriver {
     private final Outlet outlet;
     private boolean isWoken;
 
+    /** The duplicate filter of a persistent subscriber. */
+    private final Set<Long> numbers = new HashSet<>();
+
     public LinkDriver(Table settings, List<Route> routes, LongSupplier clock) {
         BrokerRuntime runtime = (BrokerRuntime) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
@@ -33,6 +38,19 @@ public final class LinkDriver {
         site.setFeed(feed);
         site.setDeadLetters(new ModelFeed(1));
         outlet = new Outlet(site, routes, Duration.ofDays(7), clock, new SplittableRandom(1));
+    }
+
+    /** Persists the feed in a journal from now on. */
+    public void persist(ModelJournal journal) {
+        feed.recover(journal);
+    }
+
+    /** Continues after the crash of another driver, with what its journal and its subscriber have. */
+    public void recover(ModelJournal journal, LinkDriver crashed) {
+        journal.crash();
+        feed.recover(journal);
+        received.addAll(crashed.received);
+        numbers.addAll(crashed.numbers);
     }
 
     public void publish(Message message) {
@@ -70,6 +88,15 @@ public final class LinkDriver {
         public CompletionStage<Void> publish(Message message, Duration delay) {
             received.add(message);
             return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public CompletionStage<Void> publishOnce(Message message, Duration delay, CompletionStage<?> recorded) {
+            return recorded.thenRun(() -> {
+                if (numbers.add(message.number())) {
+                    received.add(message);
+                }
+            });
         }
 
         @Override

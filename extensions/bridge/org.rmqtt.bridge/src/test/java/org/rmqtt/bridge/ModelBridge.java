@@ -297,6 +297,11 @@ final class ModelBridge {
         }
 
         @Override
+        public CompletionStage<Void> publishOnce(Message message, Duration delay, CompletionStage<?> recorded) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public boolean isBusy() {
             return false;
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedState;
 import org.rmqtt.api.mqtt.Message;
 
 /** A feed in memory, on the thread of a test. */
@@ -21,12 +22,29 @@ final class ModelFeed implements Feed {
     private final Deque<Message> waiting = new ArrayDeque<>();
     private int inFlight;
 
+    /** Null if nothing is persisted. */
+    private ModelJournal journal;
+
     ModelFeed(int window) {
         this.window = window;
     }
 
+    /** Begins with the messages of a journal, and persists its changes there. */
+    void recover(ModelJournal from) {
+        journal = from;
+        waiting.addAll(from.messages);
+    }
+
+    @Override
+    public Optional<FeedState> state() {
+        return Optional.ofNullable(journal);
+    }
+
     void add(Message message) {
         waiting.add(message);
+        if (journal != null) {
+            journal.messages.add(message);
+        }
     }
 
     /** The messages that were never offered. */
@@ -68,6 +86,9 @@ final class ModelFeed implements Feed {
 
         @Override
         public void acknowledgeOne(int index) {
+            if (journal != null && !acknowledged.get(index)) {
+                journal.acknowledge(messages.get(index));
+            }
             inFlight -= acknowledged.get(index) ? 0 : 1;
             acknowledged.set(index);
         }

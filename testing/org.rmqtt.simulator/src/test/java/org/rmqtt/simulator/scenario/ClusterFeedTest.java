@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.FeedState;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
@@ -119,6 +121,31 @@ class ClusterFeedTest extends ClusterScenario {
         assertThat(committed)
                 .hasAtLeastOneElementOfType(Command.NodeLeft.class)
                 .doesNotHaveAnyElementsOfTypes(Command.Claim.class, Command.Unsubscribe.class);
+    }
+
+    @Seeded
+    void theCommittedStateOfAReaderSurvivesTheLossOfItsNode(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        FeedState state = openPaused(1, FeedSettings.of("f")).state().orElseThrow();
+        Feed next = openPaused(2, FeedSettings.of("f"));
+        assertThat(next.state()).isEmpty();
+        state.put(1, 10);
+        state.put(-2, 20);
+        state.put(3, 30);
+        state.put(1, 0);
+        state.remove(3);
+        await(state.commit());
+
+        cluster.node(1).losePower();
+        until("node 2 reads the feed", () -> next.state().isPresent());
+
+        FeedState recovered = next.state().orElseThrow();
+        assertThat(await(recovered.read())).isEqualTo(Map.of(1L, 0L, -2L, 20L));
+        next.close();
+        settle();
+        CompletionStage<Void> late = recovered.commit();
+        settle();
+        assertThat(late).isCompletedExceptionally();
     }
 
     @Seeded

@@ -56,6 +56,27 @@ class SingleNodeTest extends ClusterScenario {
     }
 
     @Seeded
+    void aQos2MessageThatIsRetransmittedAfterACrashDoesNotReachACleanSubscriberAgain(long seed) {
+        SimNode node = create(seed, SimCluster.Settings.of(1)).start().node(1);
+        SimClient before = clean("before", 1);
+        subscribe(before, "t", QoS.EXACTLY_ONCE);
+        SimClient publisher = persistent("publisher", 1);
+        publisher.turnDeaf();
+        publisher.publish("t", "once", QoS.EXACTLY_ONCE);
+        expect(before, "once");
+        cluster.scheduler().runFor(3000);
+
+        node.losePower();
+        cluster.start();
+        SimClient after = clean("after", 1);
+        subscribe(after, "t", QoS.EXACTLY_ONCE);
+        assertThat(connect(publisher, 1)).isTrue();
+        publisher.publish("t", "next", QoS.EXACTLY_ONCE);
+
+        expect(after, "next");
+    }
+
+    @Seeded
     void aWillOutlivesAShutdownWhileTheDiskIsFull(long seed) {
         create(seed, SimCluster.Settings.of(1)).start();
         SimClient away = persistent("away", 1);

@@ -14,6 +14,9 @@ final class Flight {
 
     boolean isReleased;
 
+    /** Identifies a QoS 2 message in the {@link Qos2Ledger}. */
+    long hash;
+
     /** Whether a later retained message of its topic was sent, which a retry must not replace. */
     boolean isSuperseded;
 

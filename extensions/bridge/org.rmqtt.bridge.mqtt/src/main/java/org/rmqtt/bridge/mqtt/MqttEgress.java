@@ -44,6 +44,11 @@ public final class MqttEgress extends BridgePlugin implements PublishInterceptor
     }
 
     @Override
+    protected boolean storesState(Table bridge) {
+        return MqttLink.receivesQos2(bridge, false);
+    }
+
+    @Override
     public Interception onPublish(ClientInfo client, Message message) {
         return Trail.isEcho(message) && !client.connection().isInner()
                 ? Interception.refuse(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Trail.ECHO)

@@ -44,6 +44,11 @@ public final class MqttIngress extends BridgePlugin implements BrokerListener {
     }
 
     @Override
+    protected boolean storesState(Table bridge) {
+        return MqttLink.receivesQos2(bridge, true);
+    }
+
+    @Override
     protected boolean isShared(Table bridge) {
         return !bridge.has("client_id")
                 && InRule.of(bridge, true).stream()

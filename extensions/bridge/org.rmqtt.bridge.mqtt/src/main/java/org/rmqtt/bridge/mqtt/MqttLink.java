@@ -47,6 +47,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.feed.FeedState;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
@@ -67,6 +69,7 @@ final class MqttLink implements Link {
     private final LongSupplier clock;
     private final String clientId;
     private final boolean isV5;
+    private final Qos2Ledger ledger = new Qos2Ledger();
     private final Sending sending;
     private final Receiving receiving;
     private final ServerList servers;
@@ -117,9 +120,9 @@ final class MqttLink implements Link {
         servers = ownsServers ? new ServerList(site) : shared;
         notifications = new Notifications(site, clientId);
         retained = new TwoWayRetained(site, clientId);
-        sending = new Sending(site, isV5, retained, isFetchedFrom, clock, handler);
+        sending = new Sending(site, isV5, retained, isFetchedFrom, clock, handler, ledger);
         loops = sending.loops();
-        receiving = new Receiving(site, clientId, isV5, retained, loops, handler);
+        receiving = new Receiving(site, clientId, isV5, retained, loops, handler, ledger);
         isPrivate = !isV5 && settings.has("topics") && settings.flag("try_private");
     }
 
@@ -132,6 +135,9 @@ final class MqttLink implements Link {
     public void open() throws Exception {
         boolean isClean = handler == null ? site.isTest() || Packets.isClean(settings, isV5) : handler.isClean();
         notifications.publishLocally(false);
+        if (!isClean) {
+            loadLedger();
+        }
         socket = servers.connect();
         try {
             if (!preparedServer.equals(servers.current()) && !isClean && handler == null) {
@@ -155,9 +161,33 @@ final class MqttLink implements Link {
         }
     }
 
+    /** Whether a bridge that sends nothing has QoS 2 exchanges to persist. */
+    static boolean receivesQos2(Table bridge, boolean withEntries) {
+        return !Packets.isClean(bridge, bridge.text("mqtt_ver").equals("v5"))
+                && InRule.of(bridge, withEntries).stream().anyMatch(rule -> rule.qos() == QoS.EXACTLY_ONCE.value());
+    }
+
+    /** Takes over the QoS 2 exchanges that the previous reader of the bridge's queue has left. Blocks. */
+    void loadLedger() throws IOException, InterruptedException {
+        if (handler == null && !sending.hasRules() && !receivesQos2(settings, !site.isEgress())) {
+            return;
+        }
+        FeedState state =
+                site.state().orElseThrow(() -> new IOException("this node does not have the bridge's queue now"));
+        if (!ledger.isStoredIn(state)) {
+            try {
+                ledger.load(state, state.read().toCompletableFuture().get());
+            } catch (ExecutionException e) {
+                throw new IOException(Words.of(e), e);
+            }
+            sending.ledgerLoaded();
+            receiving.ledgerLoaded();
+        }
+    }
+
     /** Deals with what earlier settings or an earlier process have left in a persistent session. */
     private void prepareSession() throws Exception {
-        if (sending.hasRules() && !receiving.hasRules()) {
+        if (sending.hasRules() && !receiving.hasRules() && !ledger.hasInherited()) {
             // nothing waits there for this bridge, so a clean start ends what is open
             connect(true, false);
             disconnect();
@@ -251,6 +281,9 @@ final class MqttLink implements Link {
 
     @Override
     public String trouble() {
+        if (ledger.hasInherited() && site.queue().messages() == 0) {
+            sending.queueDrained();
+        }
         retained.check(!line.hasRetained, receiving.isFetching());
         if (outdated != null && !receiving.isRemoving()) {
             try {
@@ -367,7 +400,7 @@ final class MqttLink implements Link {
                 if (timer.isSilentFor(settings.duration("connect_timeout"))) {
                     end(context, new TimeoutException(), false);
                 }
-            } else if (!channel.config().isAutoRead()) {
+            } else if (!channel.config().isAutoRead() || sending.awaitsCommit()) {
                 // this broker applies backpressure, so responses cannot arrive
                 timer.received();
                 timer.restart();
@@ -492,6 +525,7 @@ final class MqttLink implements Link {
             // Session Present does not tell a node of the same cluster from another broker that has an old session
             boolean isResumed = ack.isSessionPresent() && (sessionServer.isEmpty() || sessionServer.equals(server));
             sessionServer = server;
+            ledger.connected(server, clientId, isResumed);
             sending.connected(channel, ack, isResumed, timer);
             if (handler != null) {
                 sending.limitBytes(new ByteWindow(clock.getAsLong() - activeNanos));

@@ -5,6 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.bridge.Parcel;
@@ -26,6 +28,9 @@ final class Output {
     private List<Parcel> atMostOnce = new ArrayList<>();
     private long flushedOffset;
     private long requestedOffset;
+
+    /** Completes when all flushed bytes have been passed to the loop. */
+    private CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
 
     Output(Channel channel, ResponseTimer timer) {
         this.channel = channel;
@@ -69,6 +74,11 @@ final class Output {
         return pendingWrites.get() > 0;
     }
 
+    /** The next flush and all later ones wait for a commit, and are discarded if it fails. */
+    void holdUntil(CompletableFuture<Void> commit) {
+        released = CompletableFuture.allOf(released, commit);
+    }
+
     /** Writes what was appended, and then calls back on the loop if that has delivered messages. */
     void flush(Runnable onDelivery) {
         ByteBuf bytes = buffer;
@@ -82,7 +92,16 @@ final class Output {
         buffer = null;
         pendingWrites.incrementAndGet();
         // in one task, so that no other packet gets between the slices
-        channel.eventLoop().execute(() -> write(bytes, start, parcels, onDelivery));
+        Runnable task = () -> write(bytes, start, parcels, onDelivery);
+        if (released.state() == Future.State.SUCCESS) {
+            channel.eventLoop().execute(task);
+            return;
+        }
+        released = released.thenRun(() -> channel.eventLoop().execute(task)).whenComplete((done, failure) -> {
+            if (failure != null) {
+                bytes.release();
+            }
+        });
     }
 
     private void write(ByteBuf bytes, long start, List<Parcel> parcels, Runnable onDelivery) {

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.Table;
@@ -58,6 +59,7 @@ final class Receiving implements HeldMessages.Receiver {
     private final TwoWayRetained retained;
     private final RetainedFetches fetches = new RetainedFetches();
     private final LoopGuard loops;
+    private final Qos2Ledger ledger;
 
     /** It subscribes, within the filters of the rules. Null unless it is a link between sites. */
     private final SessionHandler handler;
@@ -70,6 +72,7 @@ final class Receiving implements HeldMessages.Receiver {
     private final Map<Long, String> aliases = new HashMap<>();
     private final Deque<Answers> waiting = new ArrayDeque<>();
     private List<MqttMessage> answers = new ArrayList<>();
+    private List<MqttMessage> completions = new ArrayList<>();
     private CompletableFuture<Void> subscribed;
     private volatile Channel channel;
     private String server;
@@ -89,7 +92,9 @@ final class Receiving implements HeldMessages.Receiver {
             boolean isV5,
             TwoWayRetained retained,
             LoopGuard loops,
-            SessionHandler handler) {
+            SessionHandler handler,
+            Qos2Ledger ledger) {
+        this.ledger = ledger;
         this.handler = handler;
         this.change = handler == null ? UnaryOperator.identity() : handler::incoming;
         this.retained = retained;
@@ -119,6 +124,11 @@ final class Receiving implements HeldMessages.Receiver {
 
     boolean hasRules() {
         return !carriers.isEmpty();
+    }
+
+    /** The ledger has been loaded, and has the exchanges that another reader has continued. */
+    void ledgerLoaded() {
+        unreleased.clear();
     }
 
     /** What it subscribes to. */
@@ -170,6 +180,7 @@ final class Receiving implements HeldMessages.Receiver {
         aliases.clear();
         waiting.clear();
         answers.clear();
+        completions.clear();
         // what the broker is not sure to have is taken again
         unreleased.values().removeIf(taken -> !taken.isDone() || taken.isCompletedExceptionally());
         unsubscribed.putAll(syncing);
@@ -268,8 +279,10 @@ final class Receiving implements HeldMessages.Receiver {
         QoS qos = QoS.of(packet.fixedHeader().qosLevel().value());
         String topic = topic(packet.variableHeader());
         // without DUP it is another message: a server that has crashed may use an identifier again
-        if (qos != QoS.EXACTLY_ONCE || !packet.fixedHeader().isDup() || !unreleased.containsKey(packetId)) {
-            take(packet, topic, qos);
+        if (qos != QoS.EXACTLY_ONCE) {
+            take(packet, topic, qos, (arrival, rule) -> {});
+        } else if (!packet.fixedHeader().isDup() || !unreleased.containsKey(packetId)) {
+            takeOnce(packet, topic);
         }
         if (qos == QoS.EXACTLY_ONCE) {
             unreleased.put(packetId, inlet.taken());
@@ -295,7 +308,35 @@ final class Receiving implements HeldMessages.Receiver {
         return aliases.merge(alias, header.topicName(), (known, named) -> named.isEmpty() ? known : named);
     }
 
-    private void take(MqttPublishMessage packet, String topic, QoS qos) {
+    /** A retransmission is published with the number that it had before, unless all subscribers are known to have it. */
+    private void takeOnce(MqttPublishMessage packet, String topic) {
+        int packetId = packet.variableHeader().packetId();
+        Qos2Ledger.Receipt receipt = ledger.receive(
+                packetId, packet.fixedHeader().isDup(), topic, packet.payload().nioBuffer());
+        if (receipt.number() != 0) {
+            CompletableFuture<Void> recorded = ledger.commit();
+            take(
+                    packet,
+                    topic,
+                    QoS.EXACTLY_ONCE,
+                    (arrival, rule) -> arrival.identify(numberFor(rule, receipt.number()), recorded));
+            var unused = inlet.taken().thenRun(() -> ledger.routed(packetId, receipt));
+        }
+    }
+
+    /** Each rule publishes its own message. They differ in the upper half of their numbers, so that each rule has a sequence. */
+    private long numberFor(InRule rule, long number) {
+        int hash = rule.filter().text().hashCode();
+        for (InRule earlier : carriers.keySet()) {
+            if (earlier == rule) {
+                break;
+            }
+            hash += earlier.filter().text().equals(rule.filter().text()) ? 0x9E3779B9 : 0;
+        }
+        return number ^ ((long) hash << Integer.SIZE);
+    }
+
+    private void take(MqttPublishMessage packet, String topic, QoS qos, BiConsumer<Arrival, InRule> prepare) {
         MqttProperties properties = packet.variableHeader().properties();
         List<Object> ids = new ArrayList<>();
         for (MqttProperties.MqttProperty<?> id : properties.getProperties(MqttProperties.SUBSCRIPTION_IDENTIFIER)) {
@@ -312,6 +353,7 @@ final class Receiving implements HeldMessages.Receiver {
             if (rule.matches(topic)
                     && (ids.isEmpty() || ids.contains(carrier.subscriptionId()))
                     && (rule.takesEmpty() || arrival.payload().length > 0)) {
+                prepare.accept(arrival, rule);
                 take(
                         arrival,
                         rule,
@@ -350,12 +392,35 @@ final class Receiving implements HeldMessages.Receiver {
 
     void released(int packetId) {
         unreleased.remove(packetId);
-        channel.write(Packets.answer(MqttMessageType.PUBCOMP, packetId));
+        ledger.released(packetId);
+        completions.add(Packets.answer(MqttMessageType.PUBCOMP, packetId));
+    }
+
+    /** After PUBCOMP the server may use the packet identifier again, so it waits until no later reader would take that for a repeat. */
+    private void complete() {
+        List<MqttMessage> due = completions;
+        completions = new ArrayList<>();
+        Channel target = channel;
+        Inlet source = inlet;
+        var unused = ledger.commit()
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                due.forEach(target::write);
+                                target.flush();
+                            } else {
+                                source.fail(failure);
+                            }
+                        },
+                        target.eventLoop());
     }
 
     /** All that has come is read. */
     @Override
     public void readComplete() {
+        if (!completions.isEmpty()) {
+            complete();
+        }
         if (!answers.isEmpty() || !channel.config().isAutoRead()) {
             CompletableFuture<Void> taken = inlet.taken();
             waiting.add(new Answers(taken, answers));

@@ -7,6 +7,8 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,6 +18,8 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.link.LinkIds;
@@ -24,6 +28,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
@@ -78,8 +83,10 @@ final class Sending {
     private boolean hasExplained;
     private final Qos2Support qos2 = new Qos2Support();
 
-    /** Whether the session there may have QoS 2 identifiers open that an earlier process used, or this one before a failover. */
-    private boolean mayHaveLeftovers = true;
+    private final Qos2Ledger ledger;
+
+    /** The QoS 2 identifiers that an earlier process, or this one before a failover, may have left open in the server's session. */
+    private final BitSet stale = new BitSet();
 
     // of one connection
     private Channel channel;
@@ -101,7 +108,18 @@ final class Sending {
     private boolean retains;
     private int open;
     private int openExact;
-    private int leftovers;
+
+    /** The stale identifiers whose PUBREL is unanswered. */
+    private final BitSet leftovers = new BitSet();
+
+    /** The messages whose PUBREC has been read, and whose PUBREL follows the next commit. */
+    private List<Flight> accepted = new ArrayList<>();
+
+    /** Whether the output has QoS 2 packets that no commit covers yet. */
+    private boolean needsCommit;
+
+    private CompletableFuture<Void> lastCommit = CompletableFuture.completedFuture(null);
+
     private boolean isWaitedFor;
     private int refillAt;
     private Flight alone;
@@ -115,7 +133,10 @@ final class Sending {
             TwoWayRetained retained,
             BooleanSupplier isFetchedFrom,
             LongSupplier clock,
-            SessionHandler handler) {
+            SessionHandler handler,
+            Qos2Ledger ledger) {
+        this.ledger = ledger;
+        stale.set(1, EXACT_IDS + 1);
         this.handler = handler;
         this.clock = clock;
         this.retained = retained;
@@ -133,10 +154,20 @@ final class Sending {
         return !rules.isEmpty();
     }
 
+    /** The ledger has been loaded, so another reader may have used the session since the last connection. */
+    synchronized void ledgerLoaded() {
+        stale.set(1, EXACT_IDS + 1);
+        flights.values().stream().filter(Flight::mayBeOpen).forEach(flight -> stale.clear(flight.packetId));
+    }
+
     /** Unless the session is resumed from the last connection, all unacknowledged messages are published anew. */
     synchronized void connected(
             Channel newChannel, MqttConnAckVariableHeader ack, boolean isResumed, ResponseTimer newTimer) {
+        boolean wasHeld = awaitsCommit();
         channel = newChannel;
+        accepted.clear();
+        needsCommit = false;
+        lastCommit = CompletableFuture.completedFuture(null);
         timer = newTimer;
         writer = new PublishWriter(isV5 || loops.isUpgraded(), site.options().marksLoops());
         output = new Output(channel, timer);
@@ -157,7 +188,10 @@ final class Sending {
                 0xFFFF - EXACT_IDS - RetainedFetches.MAX_IN_FLIGHT - 1);
         mostBytes = Math.min(
                 Packets.LARGEST, Packets.number(ack.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Packets.LARGEST));
-        if (openExact + leftovers > 0 && site.options().downgradesQos() && qos2.failed()) {
+        if ((openExact > 0 || !leftovers.isEmpty())
+                && !wasHeld
+                && site.options().downgradesQos()
+                && qos2.failed()) {
             LOG.warn(
                     "Bridge {} sends QoS 2 messages with QoS 1 from now on: the server did not acknowledge QoS 2 on two connections; set max_qos = 1 if it does not support it",
                     site.name());
@@ -168,7 +202,7 @@ final class Sending {
         retains = Packets.number(ack.properties(), MqttProperties.RETAIN_AVAILABLE, 1) == 1;
         open = 0;
         openExact = 0;
-        leftovers = 0;
+        leftovers.clear();
         alone = null;
         if (!isResumed) {
             // a broker may pass a message on only at PUBREL, so PUBREC of a session that is gone says nothing
@@ -176,7 +210,7 @@ final class Sending {
                 flight.isKnown = false;
                 flight.isReleased = false;
             });
-            mayHaveLeftovers = ack.isSessionPresent();
+            stale.set(1, EXACT_IDS + 1, ack.isSessionPresent());
         }
         flights.values().removeIf(flight -> flight.qos.value() > mostQos.value() && !flight.isReleased);
         releaseAbandoned();
@@ -193,24 +227,62 @@ final class Sending {
         flights.values().removeIf(flight -> flight.parcel.isSettled() && !flight.mayBeOpen());
         for (Flight flight : flights.values()) {
             if (flight.parcel.isSettled()) {
-                release(flight);
+                flight.isReleased = true;
+                ledger.closed(flight.packetId);
+                channel.write(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
             }
         }
         channel.flush();
     }
 
-    private void release(Flight flight) {
-        flight.isReleased = true;
-        channel.write(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
+    /** PUBREL makes the server forget the packet identifier, so it waits until no later reader would send the PUBLISH again. */
+    private void releaseAccepted() {
+        List<Flight> due = accepted;
+        accepted = new ArrayList<>();
+        Channel target = channel;
+        var unused = commit().thenRunAsync(() -> release(due, target), target.eventLoop());
+    }
+
+    private synchronized void release(List<Flight> due, Channel target) {
+        for (Flight flight : due) {
+            if (flights.get(flight.packetId) == flight) {
+                target.write(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
+            }
+        }
+        target.flush();
+    }
+
+    private CompletableFuture<Void> commit() {
+        Inlet inlet = site.inlet();
+        lastCommit = ledger.commit().whenComplete((done, failure) -> {
+            if (failure != null) {
+                inlet.fail(failure);
+            }
+        });
+        return lastCommit;
+    }
+
+    /** Whether packets wait for this broker's storage, so that the server is not to blame for missing responses. */
+    synchronized boolean awaitsCommit() {
+        return lastCommit.state() != Future.State.SUCCESS;
     }
 
     /** A new message under an identifier that is still open there would be taken for a repeat, and lost. */
     private void releaseLeftovers() {
-        leftovers = EXACT_IDS;
-        for (int id = 1; id <= EXACT_IDS; id++) {
-            channel.write(Packets.answer(MqttMessageType.PUBREL, id));
+        if (stale.isEmpty() || !leftovers.isEmpty()) {
+            return;
         }
+        leftovers.or(stale);
+        leftovers.andNot(ledger.reservedIds());
+        leftovers.stream().forEach(id -> channel.write(Packets.answer(MqttMessageType.PUBREL, id)));
         channel.flush();
+    }
+
+    /** The queue is empty, so the exchanges that an earlier reader has left belong to messages that have expired or were purged. */
+    synchronized void queueDrained() {
+        ledger.abandonSent();
+        releaseLeftovers();
+        ledger.forgetAccepted();
     }
 
     /** The server has ended the connection because it does not support a QoS. */
@@ -227,7 +299,7 @@ final class Sending {
         }
         Flight flight = parcel.note() instanceof Flight noted && flights.get(noted.packetId) == noted ? noted : null;
         QoS qos = flight == null ? rule.qos().apply(message.qos()).min(mostQos) : flight.qos;
-        if (qos == QoS.EXACTLY_ONCE && mayHaveLeftovers && leftovers == 0) {
+        if (qos == QoS.EXACTLY_ONCE) {
             releaseLeftovers();
         }
         // one more disconnect confirms an earlier rejection
@@ -265,7 +337,33 @@ final class Sending {
             parcel.filtered();
             return true;
         }
+        long hash = qos == QoS.EXACTLY_ONCE ? ledger.hashOf(parcel, topic) : Qos2Ledger.UNKNOWN;
+        int reservedId = flight == null && qos == QoS.EXACTLY_ONCE ? ledger.reservedId(hash) : 0;
+        if (reservedId != 0 && !flights.containsKey(reservedId)) {
+            flight = new Flight(parcel, reservedId, qos);
+            flight.isKnown = true;
+
+        } else if (flight == null && qos == QoS.EXACTLY_ONCE) {
+            if (ledger.claimAccepted(parcel, hash)) {
+                // its identifier has been released with the leftovers
+                parcel.delivered();
+                return true;
+            }
+            // the queue has passed the messages that an earlier reader had in flight
+            if (ledger.abandonSent()) {
+                releaseLeftovers();
+                if (!leftovers.isEmpty()) {
+                    awaitRoom();
+                    return false;
+                }
+            }
+        }
         if (flight == null && qos != QoS.AT_MOST_ONCE) {
+            if (parcel.note() instanceof Flight refused
+                    && refused.qos == QoS.EXACTLY_ONCE
+                    && !flights.containsKey(refused.packetId)) {
+                ledger.closed(refused.packetId);
+            }
             flight = new Flight(parcel, freeId(qos), qos);
             if (wasRejected) {
                 flight.tries = TRIES_IN_COMPANY;
@@ -287,6 +385,10 @@ final class Sending {
                 flights.remove(flight.packetId);
             }
             throw e;
+        }
+        if (flight != null && qos == QoS.EXACTLY_ONCE) {
+            flight.hash = hash;
+            record(flight);
         }
         if (message.retain()) {
             retained.sent(message);
@@ -321,6 +423,17 @@ final class Sending {
         return true;
     }
 
+    /** Persists the state of an exchange before its next packet leaves. */
+    private void record(Flight flight) {
+        stale.clear(flight.packetId);
+        if (flight.isReleased) {
+            ledger.accepted(flight.parcel, flight.packetId, flight.hash);
+        } else {
+            ledger.sent(flight.packetId, flight.hash);
+        }
+        needsCommit = true;
+    }
+
     private void transmitted(Flight flight) {
         flight.isKnown = true;
         flight.lastOffset = output.endRequest();
@@ -337,7 +450,7 @@ final class Sending {
     }
 
     private boolean hasRoom(QoS qos, long limit) {
-        return leftovers == 0
+        return leftovers.isEmpty()
                 && alone == null
                 && (qos == QoS.AT_MOST_ONCE || open < limit)
                 && (qos != QoS.EXACTLY_ONCE || openExact < (isV5 ? EXACT_IDS : OLD_EXACT_WINDOW));
@@ -429,13 +542,17 @@ final class Sending {
     }
 
     synchronized void flush() {
+        if (needsCommit) {
+            needsCommit = false;
+            output.holdUntil(commit());
+        }
         if (output != null) {
             output.flush(this::deliveredAtMostOnce);
         }
     }
 
     private synchronized void deliveredAtMostOnce() {
-        if (open + leftovers == 0) {
+        if (open == 0 && leftovers.isEmpty()) {
             timer.restart();
         }
     }
@@ -449,7 +566,7 @@ final class Sending {
 
     /** Whether it waits for a response, or for room in the socket. */
     synchronized boolean isWaiting() {
-        return open + leftovers > throttled.size() || output.isWriting();
+        return open + leftovers.cardinality() > throttled.size() || output.isWriting();
     }
 
     /** Call it a few times a second. */
@@ -487,8 +604,9 @@ final class Sending {
 
     /** PUBACK, PUBREC or PUBCOMP. */
     synchronized void answered(MqttMessageType type, MqttPubReplyMessageVariableHeader answer) throws IOException {
-        // no message is released while the leftovers are, but one that awaits its retry may have the same identifier
-        Flight flight = type == MqttMessageType.PUBCOMP && leftovers > 0 ? null : flights.get(answer.messageId());
+        // a message that awaits its retry may have the identifier of a leftover
+        boolean isLeftover = type == MqttMessageType.PUBCOMP && leftovers.get(answer.messageId());
+        Flight flight = isLeftover ? null : flights.get(answer.messageId());
         int code = type == MqttMessageType.PUBCOMP ? 0 : answer.reasonCode() & 0xFF;
         timer.restart();
         if (flight != null) {
@@ -498,8 +616,9 @@ final class Sending {
             qos2.answered();
         }
         if (flight == null) {
-            if (type == MqttMessageType.PUBCOMP && leftovers > 0) {
-                mayHaveLeftovers = --leftovers > 0;
+            if (isLeftover) {
+                leftovers.clear(answer.messageId());
+                stale.clear(answer.messageId());
             }
         } else if (type == MqttMessageType.PUBCOMP && !flight.isReleased) {
             LOG.debug(
@@ -507,7 +626,13 @@ final class Sending {
                     site.name(),
                     flight.packetId);
         } else if (type == MqttMessageType.PUBREC && code < ReasonCode.UNSPECIFIED_ERROR.value()) {
-            release(flight);
+            flight.isReleased = true;
+            if (flight.parcel.isSettled()) {
+                ledger.closed(flight.packetId);
+            } else {
+                ledger.accepted(flight.parcel, flight.packetId, flight.hash);
+            }
+            accepted.add(flight);
         } else if (flight.parcel.isSettled()) {
             flights.remove(flight.packetId);
         } else if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
@@ -552,6 +677,9 @@ final class Sending {
 
     /** All answers that have come are read. */
     synchronized void goOn() {
+        if (!accepted.isEmpty()) {
+            releaseAccepted();
+        }
         if (isWaitedFor && open <= refillAt) {
             isWaitedFor = false;
             site.wake();
@@ -560,7 +688,7 @@ final class Sending {
 
     /** The connection has timed out or was closed, and the server has not said that the reason is its own. */
     synchronized void blame() {
-        if (alone != null && !alone.isReleased) {
+        if (alone != null && !alone.isReleased && !awaitsCommit()) {
             alone.strikes++;
         }
     }

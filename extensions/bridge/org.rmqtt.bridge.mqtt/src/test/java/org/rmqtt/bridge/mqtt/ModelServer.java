@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
 import io.netty.handler.codec.mqtt.MqttDecoder;
 import io.netty.handler.codec.mqtt.MqttEncoder;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
 import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
@@ -15,6 +16,7 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import java.util.ArrayDeque;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +57,10 @@ final class ModelServer {
     private final DoubleSupplier seconds;
     private final Set<Integer> unreleased = new HashSet<>();
     private final List<MqttMessage> late = new ArrayList<>();
+
+    /** The topics of the outgoing QoS 2 messages by packet identifier; empty after PUBREC. */
+    private final Map<Integer, String> outgoing = new LinkedHashMap<>();
+
     private EmbeddedChannel channel;
     private double tokens;
     private double refilled = -1;
@@ -91,6 +98,35 @@ final class ModelServer {
                 .build());
     }
 
+    boolean isConnected() {
+        return channel.isOpen();
+    }
+
+    /** Sends a QoS 2 message with the lowest free packet identifier. */
+    void publishOnce(String topic) {
+        int id = 1;
+        while (outgoing.containsKey(id)) {
+            id++;
+        }
+        outgoing.put(id, topic);
+        transmit(id, false);
+    }
+
+    private void transmit(int id, boolean isDup) {
+        String topic = outgoing.get(id);
+        channel.writeOutbound(
+                topic.isEmpty()
+                        ? Packets.answer(MqttMessageType.PUBREL, id)
+                        : new MqttPublishMessage(
+                                new MqttFixedHeader(MqttMessageType.PUBLISH, isDup, MqttQoS.EXACTLY_ONCE, false, 0),
+                                new MqttPublishVariableHeader(topic, id),
+                                Unpooled.wrappedBuffer(new byte[1])));
+    }
+
+    private static int idOf(MqttMessage packet) {
+        return ((MqttMessageIdVariableHeader) packet.variableHeader()).messageId();
+    }
+
     private void serve(MqttMessage packet) {
         switch (packet.fixedHeader().messageType()) {
             case CONNECT -> connected((MqttConnectMessage) packet);
@@ -98,10 +134,15 @@ final class ModelServer {
             case SUBSCRIBE -> subscribed((MqttSubscribeMessage) packet);
             case PINGREQ -> channel.writeOutbound(MqttMessage.PINGRESP);
             case PUBREL -> {
-                int id = ((MqttMessageIdVariableHeader) packet.variableHeader()).messageId();
+                int id = idOf(packet);
                 unreleased.remove(id);
                 channel.writeOutbound(Packets.answer(MqttMessageType.PUBCOMP, id));
             }
+            case PUBREC -> {
+                outgoing.put(idOf(packet), "");
+                transmit(idOf(packet), false);
+            }
+            case PUBCOMP -> outgoing.remove(idOf(packet));
             default -> throw new AssertionError(packet);
         }
     }
@@ -115,6 +156,7 @@ final class ModelServer {
                 .properties(properties)
                 .build());
         connect = packet;
+        outgoing.keySet().forEach(id -> transmit(id, true));
     }
 
     private void subscribed(MqttSubscribeMessage packet) {

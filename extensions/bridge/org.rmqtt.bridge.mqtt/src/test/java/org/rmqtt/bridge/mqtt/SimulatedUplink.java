@@ -25,6 +25,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.bridge.LinkDriver;
+import org.rmqtt.bridge.ModelJournal;
 import org.rmqtt.bridge.Words;
 
 /**
@@ -38,8 +39,8 @@ final class SimulatedUplink {
     private static final int SEGMENT_BYTES = 1400;
 
     ModelServer server = new ModelServer(this::seconds);
-    final LinkDriver driver;
-    final MqttLink link;
+    LinkDriver driver;
+    MqttLink link;
     final List<String> failures = new ArrayList<>();
     final Direction up = new Direction();
     final Direction down = new Direction();
@@ -49,6 +50,7 @@ final class SimulatedUplink {
 
     private final long bytesPerSecond;
     private final long delay;
+    private final Table table;
     private String serverName = "first";
     private EmbeddedChannel near;
     private EmbeddedChannel far;
@@ -73,10 +75,31 @@ final class SimulatedUplink {
             keys.put("bridges.0." + parts[0], parts[0].equals("topics") ? parts[1].split(",", -1) : parts[1]);
         }
         keys.put("bridges.0.try_private", false);
-        Table table = SCHEMA.read(keys).usable().tables("bridges").get(0);
+        table = SCHEMA.read(keys).usable().tables("bridges").get(0);
+        start();
+        connect();
+    }
+
+    private void start() {
         driver = new LinkDriver(
                 table, OutRule.of(table, true).stream().map(OutRule::route).toList(), () -> now);
         link = new MqttLink(driver.site, () -> false, () -> now);
+    }
+
+    /** Persists the queue and the QoS 2 state in a journal; before the first step. */
+    void persist(ModelJournal journal) throws Exception {
+        driver.persist(journal);
+        link.loadLedger();
+    }
+
+    /** Kills the bridge's process, and starts the next one. */
+    void crash(ModelJournal journal) throws Exception {
+        LinkDriver crashed = driver;
+        near.finishAndReleaseAll();
+        far.finishAndReleaseAll();
+        start();
+        driver.recover(journal, crashed);
+        link.loadLedger();
         connect();
     }
 
