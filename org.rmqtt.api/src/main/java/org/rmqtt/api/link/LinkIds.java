@@ -18,8 +18,8 @@ public final class LinkIds {
 
     private static final Pattern FEED = Pattern.compile("\\$rmqtt/feed/\\d+/" + PLUGIN + "/");
 
-    /** A write stamp has up to 40 bytes. A message may also gain a packet identifier, an expiry interval and longer length fields. */
-    private static final int MAX_ADDED_BYTES = 64;
+    /** A write stamp has up to 68 bytes. A message may also gain a packet identifier, an expiry interval and longer length fields. */
+    private static final int MAX_ADDED_BYTES = 96;
 
     private LinkIds() {}
 

@@ -25,8 +25,16 @@ public interface RetainedState {
      * @param link the client id of the link over which it has come; empty for an original
      * @param number the {@linkplain Message#number number} of the message; 0 for a deletion
      * @param hash of the payload and the properties, except for the expiry and the Response Topic; 0 if it is not known
+     * @param seenWrite the {@linkplain WriteStamp#write id} of the last write of this topic that was applied from a link: that of a copy
+     *     itself, or of the copy that an original has replaced, directly or not; 0 if there is none
      */
-    record Entry(String topic, String link, boolean isDeletion, long writtenMillis, long number, long hash) {}
+    record Entry(
+            String topic, String link, boolean isDeletion, long writtenMillis, long number, long hash, long seenWrite) {
+        /** A write that follows none from a link. */
+        public Entry(String topic, String link, boolean isDeletion, long writtenMillis, long number, long hash) {
+            this(topic, link, isDeletion, writtenMillis, number, hash, 0);
+        }
+    }
 
     /**
      * A change that no link has been sent as a message.

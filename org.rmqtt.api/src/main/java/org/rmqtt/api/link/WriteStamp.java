@@ -14,14 +14,18 @@ import org.rmqtt.api.mqtt.UserProperty;
  *
  * @param kind why it crosses
  * @param qos the QoS with which a repair is retained and delivered
- * @param millis the time of the write
+ * @param millis the time of the write, which orders it only if neither side has seen the other's write
+ * @param write the {@linkplain #idOf id} of the write; 0 if it is unknown
+ * @param seenWrite the id of the last write of this topic that the writer had applied from a link; 0 if there is none
  */
-public record WriteStamp(Kind kind, QoS qos, long millis) {
+public record WriteStamp(Kind kind, QoS qos, long millis, long write, long seenWrite) {
     /** The name of the User Property. */
     public static final String PROPERTY = LinkIds.PREFIX + "written";
 
     /** For a message whose write time is unknown or irrelevant. */
     public static final WriteStamp NONE = new WriteStamp(Kind.UNKNOWN, QoS.AT_MOST_ONCE, 0);
+
+    private static final int RADIX = 36;
 
     /** Why a message crosses. The first letter of a name is on the wire. */
     public enum Kind {
@@ -37,6 +41,26 @@ public record WriteStamp(Kind kind, QoS qos, long millis) {
         VOID
     }
 
+    /** A stamp that only its time orders. */
+    public WriteStamp(Kind kind, QoS qos, long millis) {
+        this(kind, qos, millis, 0, 0);
+    }
+
+    /**
+     * Identifies a write among those of its topic, whatever the clocks do later. It is never 0.
+     *
+     * @param writtenMillis as the writer has stored it
+     * @param number that of the message; 0 for a deletion
+     */
+    public static long idOf(long writtenMillis, long number) {
+        return (writtenMillis * 0x9E3779B97F4A7C15L + number) << 1 | 1;
+    }
+
+    /** The same with other ids. */
+    public WriteStamp withWrites(long newWrite, long newSeenWrite) {
+        return new WriteStamp(kind, qos, millis, newWrite, newSeenWrite);
+    }
+
     /** Whether no client has published the message. */
     public boolean isRepair() {
         return kind == Kind.REPAIR || kind == Kind.GONE;
@@ -44,12 +68,15 @@ public record WriteStamp(Kind kind, QoS qos, long millis) {
 
     /** The same for a clock that is ahead by some milliseconds. */
     public WriteStamp shifted(long by) {
-        return by == 0 ? this : new WriteStamp(kind, qos, millis + by);
+        return by == 0 ? this : new WriteStamp(kind, qos, millis + by, write, seenWrite);
     }
 
-    /** The value of the property: the letter of the kind, the digit of the QoS, and the time. */
+    /** The value of the property: the letter of the kind, the digit of the QoS, the time, and both ids in base 36 if they are known. */
     public String text() {
-        return kind.name().substring(0, 1) + qos.value() + millis;
+        String text = kind.name().substring(0, 1) + qos.value() + millis;
+        return write == 0
+                ? text
+                : text + ":" + Long.toUnsignedString(write, RADIX) + ":" + Long.toUnsignedString(seenWrite, RADIX);
     }
 
     /** Reads {@link #text}; {@link #NONE} if it is malformed. */
@@ -57,7 +84,13 @@ public record WriteStamp(Kind kind, QoS qos, long millis) {
         for (Kind kind : Kind.values()) {
             if (text.length() > 2 && text.charAt(0) == kind.name().charAt(0) && "012".indexOf(text.charAt(1)) >= 0) {
                 try {
-                    return new WriteStamp(kind, QoS.of(text.charAt(1) - '0'), Long.parseLong(text.substring(2)));
+                    String[] numbers = text.substring(2).split(":", 4);
+                    WriteStamp stamp = new WriteStamp(kind, QoS.of(text.charAt(1) - '0'), Long.parseLong(numbers[0]));
+                    return numbers.length < 3
+                            ? stamp
+                            : stamp.withWrites(
+                                    Long.parseUnsignedLong(numbers[1], RADIX),
+                                    Long.parseUnsignedLong(numbers[2], RADIX));
                 } catch (NumberFormatException e) {
                     return NONE;
                 }

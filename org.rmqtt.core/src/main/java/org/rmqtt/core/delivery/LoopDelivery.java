@@ -30,6 +30,7 @@ import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.routing.CapacityTable;
 import org.rmqtt.core.routing.DrainReserve;
 import org.rmqtt.core.routing.FilterRoutes;
+import org.rmqtt.core.routing.LinkRepairs;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
@@ -208,7 +209,7 @@ public final class LoopDelivery {
             shared.follow(List.of());
             persistence.end();
         }
-        if (backlog.isOn() && !isRepeat && !DirectTopics.is(message.topic())) {
+        if (backlog.isOn() && !isRepeat && !DirectTopics.is(message.topic()) && !LinkRepairs.isRepair(message)) {
             backlog.routed(message, RoutingTable.moment(matched.version, routedAt), SharedDelivery.filtersOf(matched));
         }
         return Routed.Outcome.of(any, openTicket(), shared.takePicked());
@@ -234,7 +235,7 @@ public final class LoopDelivery {
         }
         deliverLocally(message, matched, loops, routedAt);
         for (FilterRoutes routes : matched.routes) {
-            if (routes.groups().length > 0) {
+            if (routes.groups().length > 0 && !LinkRepairs.isRepair(message)) {
                 any |= shared.route(message, routes);
                 work += (long) routes.groups().length * (Steps.PACKET + Steps.ofDelivery(message));
             }

@@ -60,7 +60,8 @@ public final class PersistentRetained implements PersistentPart {
                     number,
                     WireMessages.decode(record.getRetained()),
                     record.getRetainedVersionTime(),
-                    record.getRetainedVersionNode());
+                    record.getRetainedVersionNode(),
+                    record.getRetainedSeenWrite());
             return true;
         } catch (InvalidProtocolBufferException e) {
             return false;

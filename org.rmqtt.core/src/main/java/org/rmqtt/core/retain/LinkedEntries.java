@@ -62,11 +62,18 @@ public final class LinkedEntries {
     }
 
     private static Entry entryOf(RetainedSlot slot) {
-        return new Entry(slot.topic(), slot.link(), false, slot.createdMillis(), slot.number(), slot.contentHash);
+        return new Entry(
+                slot.topic(),
+                slot.link(),
+                false,
+                slot.createdMillis(),
+                slot.number(),
+                slot.contentHash,
+                slot.seenWrite);
     }
 
     private static Entry entryOf(String topic, Deletion deletion) {
-        return new Entry(topic, deletion.link(), true, deletion.millis(), 0, 0);
+        return new Entry(topic, deletion.link(), true, deletion.millis(), 0, 0, deletion.seenWrite());
     }
 
     /** 0 if the topic has no message, or if that would have to be read. */

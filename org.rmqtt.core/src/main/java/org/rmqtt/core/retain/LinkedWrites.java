@@ -13,9 +13,9 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.retain.RetainedReplica.Deletion;
 
 /**
- * Decides between the retained writes of this site and those that arrive over links. The later write wins, and the writes of one link
- * apply in their order whatever their times. A copy is stored with its write time as its creation time. Thread-safe, with the lock of
- * {@link RetainedMessages}.
+ * Decides between the retained writes of this site and those that arrive over links. A write wins against one that its site had
+ * applied before, and the writes of one link apply in their order. Only concurrent writes are ordered by their times. A copy is stored with
+ * its write time as its creation time. Thread-safe, with the lock of {@link RetainedMessages}.
  */
 public final class LinkedWrites {
     /** How far the write time of a copy may be ahead, because the offset between two clocks is an estimate. */
@@ -76,9 +76,13 @@ public final class LinkedWrites {
     /** What to remember of an empty retained message; null if no link carries its topic. */
     @Nullable
     Deletion deletionOf(Message message) {
+        return deletionOf(message, 0);
+    }
+
+    private @Nullable Deletion deletionOf(Message message, long seenWrite) {
         return remembered.filters().isEmpty() || !remembered.covers(message.topic())
                 ? null
-                : new Deletion(Math.max(1, message.createdMillis()), linkOf(message.origin()));
+                : new Deletion(Math.max(1, message.createdMillis()), linkOf(message.origin()), seenWrite);
     }
 
     static String linkOf(Origin origin) {
@@ -134,15 +138,16 @@ public final class LinkedWrites {
             if (action == Action.DROP || action == Action.ROUTE_UNRETAINED) {
                 return action;
             }
+            copy = afterReplaced(message, copy);
             RetainedSlot old = entries.slot(copy.topic());
             if (stamp.kind() == WriteStamp.Kind.GONE) {
                 table.removeSilently(copy.topic(), null);
             } else if (isDeletion) {
-                table.remove(copy.topic(), deletionOf(copy));
+                table.remove(copy.topic(), deletionOf(copy, stamp.write()));
             } else {
                 refusal = quota == null ? limits.refusalOf(copy, old, true) : quota;
                 if (refusal == null) {
-                    table.put(copy, old);
+                    table.put(copy, old, stamp.write());
                 } else if (old != null) {
                     table.removeSilently(copy.topic(), null);
                 }
@@ -173,7 +178,7 @@ public final class LinkedWrites {
             }
             return slot == null ? Action.REPLICATE : Action.ROUTE;
         }
-        if (old != null && !isSameLink && !isLater(copy, old)) {
+        if (old != null && !isSameLink && !isLater(copy, stamp, old)) {
             return stamp.isRepair() ? Action.DROP : Action.ROUTE_UNRETAINED;
         }
         if (!stamp.isRepair()) {
@@ -187,8 +192,22 @@ public final class LinkedWrites {
         return isUnchanged ? Action.REPLICATE : Action.ROUTE;
     }
 
-    /** Of two writes in one millisecond, both sites choose the same: the larger hash, where a deletion has the smallest. */
-    private boolean isLater(Message copy, Entry old) {
+    /** A copy that has won despite its time is dated after the original, so that the queued message of that is known to be superseded. */
+    private Message afterReplaced(Message message, Message copy) {
+        Entry old = entries.get(copy.topic());
+        return old != null && old.link().isEmpty() && timeOf(old) >= copy.createdMillis()
+                ? asCopy(message, timeOf(old) + 1)
+                : copy;
+    }
+
+    /** Of two concurrent writes in one millisecond, both sites choose the same: the larger hash, where a deletion has the smallest. */
+    private boolean isLater(Message copy, WriteStamp stamp, Entry old) {
+        if (old.link().isEmpty() && stamp.seenWrite() == WriteStamp.idOf(old.writtenMillis(), old.number())) {
+            return true;
+        }
+        if (stamp.write() != 0 && stamp.write() == old.seenWrite()) {
+            return false;
+        }
         if (copy.createdMillis() != timeOf(old)) {
             return copy.createdMillis() > timeOf(old);
         }

@@ -56,10 +56,11 @@ public final class RetainedJournal {
         private Recovery() {}
 
         /** Adds a record, the oldest first. */
-        public void add(long record, Message message, long versionTime, long versionNode) {
+        public void add(long record, Message message, long versionTime, long versionNode, long seenWrite) {
             RetainedSlot slot = new RetainedSlot(message);
             slot.versionTime = versionTime;
             slot.versionNode = versionNode;
+            slot.seenWrite = seenWrite;
             slot.record = record;
             lastRecord = Math.max(lastRecord, record);
             cacheBytesLeft -= slot.weight();
@@ -76,7 +77,7 @@ public final class RetainedJournal {
                     proto.getTopic(),
                     proto.getVersionTime(),
                     proto.getVersionNode(),
-                    RetainedReplica.Deletion.of(proto.getDeletedMillis(), proto.getLink()));
+                    RetainedReplica.Deletion.of(proto.getDeletedMillis(), proto.getLink(), proto.getSeenWrite()));
             tombstone.record = record;
             supersede(tombstone.topic);
             deletions.put(tombstone.topic, tombstone);

@@ -223,16 +223,18 @@ final class RetainedPayloads {
         Journal current = target();
         Message message = slot.cached();
         if (current != null && slot.record == 0 && message != null) {
-            slot.record = current.append(new RetainedRecord(message, slot.versionTime, slot.versionNode));
+            slot.record =
+                    current.append(new RetainedRecord(message, slot.versionTime, slot.versionNode, slot.seenWrite));
             lastRecord = slot.record;
             enqueue(slot);
         }
     }
 
-    private record RetainedRecord(Message message, long versionTime, long versionNode) implements JournalRecord {
+    private record RetainedRecord(Message message, long versionTime, long versionNode, long seenWrite)
+            implements JournalRecord {
         @Override
         public byte[] bytes() {
-            return WireEntries.retained(message, versionTime, versionNode);
+            return WireEntries.retained(message, versionTime, versionNode, seenWrite);
         }
 
         @Override

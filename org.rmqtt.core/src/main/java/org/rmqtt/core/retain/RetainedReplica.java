@@ -74,16 +74,18 @@ public final class RetainedReplica {
      * @param versionTime the hybrid time of the change
      * @param versionNode the node that made it
      * @param deletion null unless it is a removal that links compare
+     * @param seenWrite see {@link org.rmqtt.api.link.RetainedState.Entry#seenWrite}
      */
     public record Copy(
             String topic,
             @Nullable Message message,
             long versionTime,
             long versionNode,
-            @Nullable Deletion deletion) {
+            @Nullable Deletion deletion,
+            long seenWrite) {
         /** A message, or a removal that concerns no link. */
         public Copy(String topic, @Nullable Message message, long versionTime, long versionNode) {
-            this(topic, message, versionTime, versionNode, null);
+            this(topic, message, versionTime, versionNode, null, 0);
         }
     }
 
@@ -92,11 +94,12 @@ public final class RetainedReplica {
      *
      * @param millis when a client or operator made it
      * @param link the client id of the link over which it has come; empty if it was made at this site
+     * @param seenWrite see {@link org.rmqtt.api.link.RetainedState.Entry#seenWrite}
      */
-    public record Deletion(long millis, String link) {
+    public record Deletion(long millis, String link, long seenWrite) {
         /** From the fields of a record or frame; null if they are not set. */
-        public static @Nullable Deletion of(long millis, String link) {
-            return millis == 0 ? null : new Deletion(millis, link);
+        public static @Nullable Deletion of(long millis, String link, long seenWrite) {
+            return millis == 0 ? null : new Deletion(millis, link, seenWrite);
         }
     }
 
@@ -228,7 +231,13 @@ public final class RetainedReplica {
                 return null;
             }
             if (version.removed()) {
-                return new Copy(topic, null, version.time(), version.node(), tombstones.deletion(topic));
+                return new Copy(
+                        topic,
+                        null,
+                        version.time(),
+                        version.node(),
+                        tombstones.deletion(topic),
+                        table.seenWrite(topic, null));
             }
             Message message = slot == null ? null : slot.cached();
             if (message == null && slot != null && known != null && slot.holds(known)) {
@@ -238,7 +247,7 @@ public final class RetainedReplica {
             }
             return message == null || slot == null || !slot.hasVersion
                     ? null
-                    : new Copy(topic, message, version.time(), version.node());
+                    : new Copy(topic, message, version.time(), version.node(), null, slot.seenWrite);
         }
     }
 
@@ -365,7 +374,7 @@ public final class RetainedReplica {
                 // this node cannot tell whether the removal was routed
                 table.silentChanges().add(topic, "");
             } else if (refusal == null) {
-                table.put(message, old, theirs);
+                table.put(message, old, theirs, copy.seenWrite());
             } else {
                 table.delete(old);
                 withheld.add(message, theirs, refusal);

@@ -34,6 +34,9 @@ public final class RetainedSlot {
     /** The {@link ContentHash} of the message; 0 until a link has compared it. */
     volatile long contentHash;
 
+    /** See {@link org.rmqtt.api.link.RetainedState.Entry#seenWrite}. Persisted with the message. */
+    volatile long seenWrite;
+
     /** The number of the journal record, or 0. */
     long record;
 

@@ -66,18 +66,35 @@ final class RetainedTable {
 
     /** Stores a message that was published on this node; {@code old} is the slot of its topic. */
     void put(Message message, @Nullable RetainedSlot old) {
+        put(message, old, seenWrite(message.topic(), old));
+    }
+
+    /** The last write of a topic that was applied from a link, which a write of this site inherits. {@code slot} is that of the topic. */
+    long seenWrite(String topic, @Nullable RetainedSlot slot) {
+        if (slot != null) {
+            return slot.seenWrite;
+        }
+        Deletion deletion = tombstones.deletion(topic);
+        return deletion == null ? 0 : deletion.seenWrite();
+    }
+
+    /** Stores a message that has arrived on this node as the write of a link, or after it. */
+    void put(Message message, @Nullable RetainedSlot old, long seenWrite) {
         if (isVersioned) {
-            put(message, old, versions.next(ownNode, false, env.currentTimeMillis()));
+            put(message, old, versions.next(ownNode, false, env.currentTimeMillis()), seenWrite);
             onChange.accept(message.topic());
         } else {
-            store(message, old, null);
+            store(message, old, null, seenWrite);
             tombstones.remove(message.topic());
         }
     }
 
     /** Removes the message of a topic at the request of a publisher on this node. */
-    void remove(String topic, @Nullable Deletion deletion) {
+    void remove(String topic, @Nullable Deletion requested) {
         RetainedSlot old = trie.slot(topic);
+        Deletion deletion = requested == null || requested.seenWrite() != 0
+                ? requested
+                : new Deletion(requested.millis(), requested.link(), seenWrite(topic, old));
         noteReplacement(old, deletion == null ? "" : deletion.link());
         delete(old);
         if (isVersioned) {
@@ -111,17 +128,18 @@ final class RetainedTable {
     // ---- slots
 
     /** Stores a message with its version; {@code old} is the slot of its topic. */
-    void put(Message message, @Nullable RetainedSlot old, Version version) {
-        setVersion(store(message, old, version), version);
+    void put(Message message, @Nullable RetainedSlot old, Version version, long seenWrite) {
+        setVersion(store(message, old, version, seenWrite), version);
     }
 
     /** Puts a message into the slot of its topic, or into a new one if that is null. Its record gets the version, if there is one. */
-    private RetainedSlot store(Message message, @Nullable RetainedSlot old, @Nullable Version version) {
+    private RetainedSlot store(Message message, @Nullable RetainedSlot old, @Nullable Version version, long seenWrite) {
         RetainedSlot slot = old == null ? new RetainedSlot(message) : old;
         slot.setRevision(revision.incrementAndGet());
         versions.forget(slot);
         slot.versionTime = version == null ? 0 : version.time();
         slot.versionNode = version == null ? 0 : version.node();
+        slot.seenWrite = seenWrite;
         if (old == null) {
             trie.add(slot);
             payloads.added(slot);

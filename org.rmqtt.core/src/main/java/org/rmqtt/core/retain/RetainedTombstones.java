@@ -74,7 +74,8 @@ final class RetainedTombstones {
                             .setVersionTime(time)
                             .setVersionNode(node)
                             .setDeletedMillis(deletion == null ? 0 : deletion.millis())
-                            .setLink(deletion == null ? "" : deletion.link()))
+                            .setLink(deletion == null ? "" : deletion.link())
+                            .setSeenWrite(deletion == null ? 0 : deletion.seenWrite()))
                     .build()
                     .toByteArray();
         }

@@ -67,7 +67,7 @@ public abstract class MergingRecipient implements Recipient {
         deliverCopy(
                 message,
                 mergedQos.min(message.qos()),
-                mergedRetain && message.retain(),
+                LinkRepairs.retainFlag(message, mergedRetain),
                 ids,
                 ids == null ? shared : null);
     }

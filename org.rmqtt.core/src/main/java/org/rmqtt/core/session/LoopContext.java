@@ -17,6 +17,7 @@ import org.rmqtt.core.limits.space.Owners;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.LinkedWrites;
 import org.rmqtt.core.retain.RetainRefusal;
+import org.rmqtt.core.routing.LinkRepairs;
 
 /** What the sessions and connections of one loop share. Confined to the loop. */
 public final class LoopContext {
@@ -83,7 +84,8 @@ public final class LoopContext {
         }
         Message message = LinkedWrites.unstamped(numbered, stamp);
         return switch (retainCopy(message, stamp)) {
-            case ROUTE -> routeRetained(message, packetId);
+            case ROUTE ->
+                stamp.isRepair() ? delivery.route(LinkRepairs.mark(message)) : routeRetained(message, packetId);
             case ROUTE_UNRETAINED -> routeRetained(RetainedQuota.notRetained(message), packetId);
             case REPLICATE -> Routed.withheld(delivery.replicateRetained(message));
             case DROP -> Routed.withheld(null);

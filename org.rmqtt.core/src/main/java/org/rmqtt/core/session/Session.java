@@ -21,6 +21,7 @@ import org.rmqtt.core.inbox.RecoveredContent;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.SessionNumbers;
 import org.rmqtt.core.kind.SessionKind;
+import org.rmqtt.core.routing.LinkRepairs;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.MergingRecipient;
@@ -456,7 +457,7 @@ public final class Session extends MergingRecipient implements LocalClient {
         outbound.accept(
                 message,
                 options.qos().min(message.qos()),
-                options.retainAsPublished() && message.retain(),
+                LinkRepairs.retainFlag(message, options.retainAsPublished()),
                 ids(options.subscriptionId()),
                 shared,
                 null);
@@ -501,7 +502,8 @@ public final class Session extends MergingRecipient implements LocalClient {
     @Override
     protected boolean wants(Message message, SubscriptionOptions options) {
         return !isEnded()
-                && !(options.noLocal() && clientId.equals(message.origin().clientId()));
+                && !(options.noLocal() && clientId.equals(message.origin().clientId()))
+                && (!LinkRepairs.isDeclined(message, options) || kind() instanceof SessionKind.PeerQueue);
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.api.link.RetainedState;
+import org.rmqtt.api.link.WriteStamp;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -103,6 +104,37 @@ class PersistentRetainedTest {
 
         recovered.sweep(now + Duration.ofDays(31).toMillis());
         assertEquals(List.of(), recovered.replica().topics());
+    }
+
+    @Test
+    void theWriteThatASiteHasSeenSurvivesACrashAndReachesOtherNodes() throws IOException {
+        MemoryJournal journal = new MemoryJournal();
+        Process before = new Process(journal);
+        before.retained.linkedWrites().rememberDeletions(new FilterSet(List.of("#")));
+        Origin link = new Origin(Origin.Kind.BRIDGE, 1, "$link/plant", null, null);
+        long now = System.currentTimeMillis();
+        List<String> topics = List.of("copy", "replaced", "deleted");
+        for (String topic : topics) {
+            before.retained
+                    .linkedWrites()
+                    .accept(
+                            new Message(
+                                    topic, new byte[1], QoS.AT_LEAST_ONCE, true, MessageProperties.NONE, link, now, 1),
+                            new WriteStamp(WriteStamp.Kind.LIVE, QoS.AT_LEAST_ONCE, now, 7, 0),
+                            null);
+        }
+        before.retained.accept(message("replaced", "later"));
+        before.retained.accept(message("deleted", ""));
+        journal.write();
+
+        RetainedMessages recovered = new Process(journal.crash()).retained;
+        recovered.replica().replicate(1);
+        RetainedMessages other = new Process(new MemoryJournal()).retained;
+        other.replica().replicate(2);
+        for (String topic : topics) {
+            other.replica().merge(recovered.replica().copy(topic, null), false);
+            assertEquals(7, other.linkedEntries().get(topic).seenWrite(), topic);
+        }
     }
 
     @Test

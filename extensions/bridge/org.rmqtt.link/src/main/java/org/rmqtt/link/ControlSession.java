@@ -58,7 +58,7 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     private final Set<String> subscribed = new HashSet<>();
     private final Set<String> interest = new HashSet<>();
     private volatile @Nullable Channel channel;
-    private boolean hasFeatures;
+    private volatile String features = "";
     private long sequence;
     private long index;
     private boolean hasChanged = true;
@@ -98,6 +98,11 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     @Override
     public List<UserProperty> connectProperties() {
         return stages.connectProperties();
+    }
+
+    @Override
+    public boolean supports(String feature) {
+        return Features.has(features, feature);
     }
 
     @Override
@@ -190,7 +195,7 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     private void apply(char kind, String text) throws IOException {
         hasChanged |= kind == Announcement.ADDED || kind == Announcement.REMOVED;
         switch (kind) {
-            case Announcement.FEATURES -> hasFeatures = Features.areListed(text);
+            case Announcement.FEATURES -> features = text;
             case Announcement.OFFERED -> add(offered, text);
             case Announcement.SUBSCRIBED -> add(subscribed, text);
             case Announcement.ADDED -> add(interest, text);
@@ -217,7 +222,7 @@ final class ControlSession implements SessionHandler, DialerStage.Server {
     }
 
     private void commit() throws IOException {
-        if (!hasFeatures) {
+        if (!Features.areListed(features)) {
             throw new IOException("the server's link protocol is too old; update the broker there");
         }
         if (!greeting.isDone()) {

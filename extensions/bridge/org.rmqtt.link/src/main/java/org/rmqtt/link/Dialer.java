@@ -74,6 +74,7 @@ final class Dialer implements Link {
             session.begin(greeting.subscribed(), barrier);
             stages.opening(announcements);
             data.open();
+            stages.opened();
             isPrepared = false;
             ahead = new SubscribeAhead(
                     context.filters().cursor(List.copyOf(in)),

@@ -19,6 +19,9 @@ public interface DialerStage {
 
         /** Sends a {@link Frame} on the control connection. Completes when it is written to the socket. */
         CompletionStage<Void> send(byte[] content);
+
+        /** Whether its greeting has listed an optional feature. */
+        boolean supports(String feature);
     }
 
     /** More User Properties for the CONNECT of both connections. Called on the bridge's thread, also by a connection test. */
@@ -34,6 +37,9 @@ public interface DialerStage {
 
     /** The server has greeted, and the data connection is about to open. Called on the bridge's thread, which it may block. */
     default void opening(Server server) throws IOException, InterruptedException {}
+
+    /** The data connection has opened, and has carried no outgoing message yet. Called on the bridge's thread, which it may block. */
+    default void opened() throws InterruptedException {}
 
     /**
      * The server has sent a {@link Frame}. Called on the control connection's loop.

@@ -60,6 +60,13 @@ final class DialerStages implements DialerStage {
     }
 
     @Override
+    public void opened() throws InterruptedException {
+        for (DialerStage stage : stages) {
+            stage.opened();
+        }
+    }
+
+    @Override
     public void frameReceived(byte[] content) throws IOException {
         for (DialerStage stage : stages) {
             stage.frameReceived(content);

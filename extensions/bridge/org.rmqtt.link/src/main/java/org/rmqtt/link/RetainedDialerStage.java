@@ -8,6 +8,7 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,6 +33,8 @@ import org.rmqtt.link.retained.Stamps;
 final class RetainedDialerStage implements DialerStage {
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    private static final long CAUSALITY_SECONDS = 5;
+
     /** Frames are dropped while the socket is this far behind. */
     private static final long MAX_UNWRITTEN_BYTES = 16 << 20;
 
@@ -49,6 +52,9 @@ final class RetainedDialerStage implements DialerStage {
     private volatile Predicate<String> isWantedHere = topic -> true;
     private volatile Predicate<String> isWantedThere = topic -> true;
     private volatile CompletableFuture<String> control = new CompletableFuture<>();
+
+    /** Opens at the {@link Frame.Causality} of this connection. */
+    private volatile CountDownLatch causality = new CountDownLatch(1);
 
     /** Confined to the bridge's thread. */
     private long pingNanos;
@@ -90,6 +96,15 @@ final class RetainedDialerStage implements DialerStage {
         }
     }
 
+    @Override
+    public void opened() throws InterruptedException {
+        Server current = server;
+        if (current != null && current.supports(Features.CAUSALITY)) {
+            // without the frame, an older node has the data connection, and times order all writes
+            var unused = causality.await(CAUSALITY_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
     private void ping(Server receiver) {
         pingNanos = System.nanoTime();
         var unused = receiver.send(new Frame.Ping(pingNanos).encode());
@@ -108,6 +123,8 @@ final class RetainedDialerStage implements DialerStage {
         if (Frame.isPong(content) && Frame.decode(content).orElse(null) instanceof Frame.Pong pong) {
             clock.measured(pong.nanos(), pong.millis(), System.nanoTime());
             control.complete(pong.control());
+        } else if (Frame.isCausality(content)) {
+            causality.countDown();
         } else if (current != null) {
             current.comparison().receive(content);
         }
@@ -147,6 +164,7 @@ final class RetainedDialerStage implements DialerStage {
         server = null;
         data = null;
         control = new CompletableFuture<>();
+        causality = new CountDownLatch(1);
     }
 
     @Override
@@ -162,9 +180,8 @@ final class RetainedDialerStage implements DialerStage {
 
     @Override
     public Message outgoing(Message message) {
-        return message.retain() || Repairs.isRepair(message)
-                ? Stamps.outgoing(message, state, offset())
-                : Stamps.outgoing(message, state, 0);
+        long offset = message.retain() || Repairs.isRepair(message) ? offset() : 0;
+        return Stamps.outgoing(message, message.topic(), side.link(), state, offset, causality.getCount() == 0);
     }
 
     @Override

@@ -33,6 +33,8 @@ final class RetainedLinkStage implements LinkStage {
     private final LinkPeer peer;
     private final @Nullable Tenant tenant;
     private final boolean isControl;
+    private final boolean hasCausality;
+    private final String sessionId;
 
     /** Null for a control connection. */
     private @Nullable ComparisonTask task;
@@ -43,6 +45,8 @@ final class RetainedLinkStage implements LinkStage {
         this.peer = peer;
         this.tenant = Tenant.of(peer.client().clientId());
         this.isControl = peer.isControl();
+        this.hasCausality = Features.has(peer.connect().properties().userProperties(), Features.CAUSALITY);
+        this.sessionId = peer.sessionId();
     }
 
     @Override
@@ -54,6 +58,9 @@ final class RetainedLinkStage implements LinkStage {
         Side side = new Side(
                 peer.sessionId(), mounted("in"), mounted("out"), mapping::mountedToSite, mapping::siteToMounted);
         String receiver = peer.sessionId() + "/" + peer.control();
+        if (hasCausality) {
+            send(receiver, new Frame.Causality());
+        }
         long nodeId = context.runtime().nodeId();
         task = new ComparisonTask(
                 context.sweeper(),
@@ -125,11 +132,12 @@ final class RetainedLinkStage implements LinkStage {
         if (isControl) {
             return Interception.PROCEED;
         }
-        if ((Repairs.isRepair(message) || message.retain())
-                && !Objects.requireNonNull(task).comparison().sends(message, mount(message.topic()))) {
+        boolean isState = Repairs.isRepair(message) || message.retain();
+        String topic = isState ? mount(message.topic()) : message.topic();
+        if (isState && !Objects.requireNonNull(task).comparison().sends(message, topic)) {
             return replace(message, Stamps.voided(message));
         }
-        return replace(message, Stamps.outgoing(message, state, 0));
+        return replace(message, Stamps.outgoing(message, topic, sessionId, state, 0, hasCausality));
     }
 
     @SuppressWarnings("ReferenceEquality")

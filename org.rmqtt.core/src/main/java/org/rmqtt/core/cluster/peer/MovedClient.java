@@ -7,6 +7,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.core.routing.LinkRepairs;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.Command.NodeRef;
@@ -43,6 +44,7 @@ public record MovedClient(
                     options.noLocal() && clientId.equals(message.origin().clientId());
             if (!each.isShared()
                     && !isOwn
+                    && !LinkRepairs.isDeclined(message, options)
                     && each.since() <= routedAt
                     && Topics.matches(each.matched(), message.topic())) {
                 qos = qos == null ? options.qos() : qos.max(options.qos());
@@ -59,7 +61,11 @@ public record MovedClient(
                 clientId,
                 index,
                 QueuedMessages.encode(
-                        message, qos.min(message.qos()), retain && message.retain(), QueuedMessages.ids(ids), null));
+                        message,
+                        qos.min(message.qos()),
+                        LinkRepairs.retainFlag(message, retain),
+                        QueuedMessages.ids(ids),
+                        null));
     }
 
     /** Its filters, shared subscriptions aside. */

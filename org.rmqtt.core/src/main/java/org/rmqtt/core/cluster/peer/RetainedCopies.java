@@ -65,7 +65,8 @@ public final class RetainedCopies {
         RetainedProto.Builder proto = RetainedProto.newBuilder()
                 .setTopic(copy.topic())
                 .setVersionTime(copy.versionTime())
-                .setVersionNode(copy.versionNode());
+                .setVersionNode(copy.versionNode())
+                .setSeenWrite(copy.seenWrite());
         if (copy.message() != null) {
             proto.setMessage(WireMessages.encode(copy.message()));
         }
@@ -90,7 +91,8 @@ public final class RetainedCopies {
                     message,
                     proto.getVersionTime(),
                     proto.getVersionNode(),
-                    RetainedReplica.Deletion.of(proto.getDeletedMillis(), proto.getLink()));
+                    RetainedReplica.Deletion.of(proto.getDeletedMillis(), proto.getLink(), proto.getSeenWrite()),
+                    proto.getSeenWrite());
             RetainedReplica.Merged merged =
                     retained.replica().merge(copy, message != null && Ticket.isNeededFor(message));
             if (merged == RetainedReplica.Merged.DEFERRED) {

@@ -99,9 +99,15 @@ public final class WireEntries {
 
     /** A {@code KeptProto} with a retained message and its version, which is 0 outside a cluster. */
     public static byte[] retained(Message message, long versionTime, long versionNode) {
+        return retained(message, versionTime, versionNode, 0);
+    }
+
+    /** The same with the id of the last write that was applied from a link. */
+    public static byte[] retained(Message message, long versionTime, long versionNode, long seenWrite) {
         byte[] version = KeptProto.newBuilder()
                 .setRetainedVersionTime(versionTime)
                 .setRetainedVersionNode(versionNode)
+                .setRetainedSeenWrite(seenWrite)
                 .build()
                 .toByteArray();
         MessageParts parts = MessageParts.of(message);

@@ -135,11 +135,12 @@ class WireEntriesTest {
     void aRetainedMessageHasTheSameBytes() {
         for (int i = 0; i < 1000; i++) {
             Message message = message();
-            assertThat(WireEntries.retained(message, (long) i << 40, i))
+            assertThat(WireEntries.retained(message, (long) i << 40, i, -i))
                     .isEqualTo(KeptProto.newBuilder()
                             .setRetained(generated(message))
                             .setRetainedVersionTime((long) i << 40)
                             .setRetainedVersionNode(i)
+                            .setRetainedSeenWrite(-i)
                             .build()
                             .toByteArray());
         }

@@ -23,7 +23,6 @@ import org.rmqtt.itest.fixture.Peer;
 class LinkRetainedIT {
     private static final String BOTH = "'t/#'";
     private static final String PREFIX = "plants/7/";
-    private static final int RETAIN_AS_PUBLISHED = 8;
 
     /** The payload 80 in Base64. */
     private static final String EIGHTY = "ODA=";
@@ -83,12 +82,13 @@ class LinkRetainedIT {
             office.retain(PREFIX + "t/new/press/order", 2, "make 100");
             office.retain(PREFIX + "t/new/oven", 0, "200");
             office.retain("t/new/outside", 1, "secret");
-            machine.subscribe("t/new/press/#", 2 | RETAIN_AS_PUBLISHED);
+            machine.subscribe("t/new/press/#", 2);
             Peer.Delivery order = machine.take();
             assertThat(order).matches(got -> got.qos() == 2 && got.isRetained());
             assertThat(order.props().toString()).doesNotContain("$link");
 
-            machine.subscribe("t/new/#", 2 | 0x20);
+            machine.subscribe("t/new/#", 2);
+            assertThat(machine.take().topic()).as("the copy of this side").isEqualTo("t/new/press/order");
             assertThat(machine.take()).matches(got -> got.topic().equals("t/new/oven") && got.qos() == 0);
             office.publish(PREFIX + "t/new/end", 1, "end");
             assertThat(machine.take().text()).isEqualTo("end");

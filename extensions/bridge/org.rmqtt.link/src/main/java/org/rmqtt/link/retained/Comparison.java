@@ -235,7 +235,7 @@ public final class Comparison implements AutoCloseable {
                     round.receive(summary);
                 }
             }
-            case Frame.Query _, Frame.Ping _, Frame.Pong _ -> {}
+            case Frame.Query _, Frame.Ping _, Frame.Pong _, Frame.Causality _ -> {}
         }
     }
 

@@ -46,6 +46,9 @@ public sealed interface Frame {
     /** Copies have changed by themselves, so the other side should compare again. */
     record Changed() implements Frame {}
 
+    /** The node with the data connection reads the ids of writes. During a rolling update, it may be older than the one that has greeted. */
+    record Causality() implements Frame {}
+
     /** Asks the accepting side for its time, with one of the dialing side's monotonic clock. */
     record Ping(long nanos) implements Frame {}
 
@@ -103,6 +106,7 @@ public sealed interface Frame {
                 write(pong.control.getBytes(UTF_8), out);
             }
             case Changed _ -> out.writeByte('C');
+            case Causality _ -> out.writeByte('K');
         }
     }
 
@@ -123,6 +127,11 @@ public sealed interface Frame {
         return bytes.length > 0 && bytes[0] == 'U';
     }
 
+    /** Whether some bytes are those of a {@link Causality}. */
+    static boolean isCausality(byte[] bytes) {
+        return bytes.length > 0 && bytes[0] == 'K';
+    }
+
     /** Empty if the type is unknown, or the frame malformed. */
     static Optional<Frame> decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -132,6 +141,7 @@ public sealed interface Frame {
                 case 'S' -> Optional.of(readSummary(in));
                 case 'E' -> Optional.of(readEntries(in));
                 case 'C' -> Optional.of(new Changed());
+                case 'K' -> Optional.of(new Causality());
                 case 'T' -> Optional.of(new Ping(in.getLong()));
                 case 'U' -> Optional.of(new Pong(in.getLong(), in.getLong(), readString(in)));
                 default -> Optional.empty();

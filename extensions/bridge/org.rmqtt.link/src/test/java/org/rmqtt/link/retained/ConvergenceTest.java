@@ -12,6 +12,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -68,7 +70,7 @@ class ConvergenceTest {
         for (int i = 0; i < siteCount; i++) {
             ModelSite added = site();
             added.clockErrorMillis = (random.nextInt(5) - 2) * 10L * YEAR;
-            sites.forEach(earlier -> link("l" + links.size(), earlier, added));
+            sites.forEach(earlier -> link("l" + links.size(), earlier, added).hasCausality = seed % 5 != 0);
             sites.add(added);
         }
         Map<String, String> expected = new TreeMap<>();
@@ -197,6 +199,49 @@ class ConvergenceTest {
             run(1);
             assertThat(hub.values()).containsEntry("t/door", "after " + error);
         }
+    }
+
+    /** A site without a clock continues at the time of its shutdown, so the offset grows by its downtime. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aWriteWinsAgainstOneThatItsSiteHadSeenWhateverTheClocksDo(boolean isHubLater, boolean isQueued) {
+        ModelSite first = isHubLater ? plant : hub;
+        ModelSite later = isHubLater ? hub : plant;
+        first.publish("t/setpoint", "18");
+        first.publish("t/mode", "manual");
+        first.publish("t/door", "open");
+        first.publish("t/door", "");
+        run(2);
+        link.cut();
+        later.publish("t/setpoint", "20");
+        later.publish("t/setpoint", "21");
+        later.publish("t/mode", "");
+        later.publish("t/door", "closed");
+        if (!isQueued) {
+            link.ends().forEach(end -> end.queue.clear());
+        }
+        run(60);
+        first.clockErrorMillis = -60_000;
+        link.connect();
+        run(5);
+        assertThat(List.of(hub.values(), plant.values())).containsOnly(Map.of("t/setpoint", "21", "t/door", "closed"));
+    }
+
+    @Test
+    void retransmittedWritesDoNotUndoALaterOneOfTheOtherSide() {
+        plant.publish("t/setpoint", "17");
+        millis++;
+        plant.publish("t/setpoint", "18");
+        List<Message> unacknowledged = List.copyOf(link.site.queue);
+        run(2);
+        link.cut();
+        hub.publish("t/setpoint", "21");
+        run(60);
+        plant.clockErrorMillis = -60_000;
+        link.site.queue.addAll(unacknowledged);
+        link.connect();
+        run(5);
+        assertThat(List.of(hub.values(), plant.values())).containsOnly(Map.of("t/setpoint", "21"));
     }
 
     @Test

@@ -24,6 +24,9 @@ final class ModelLink {
 
     int repairs;
 
+    /** False if a side runs a release whose stamps have only times. */
+    boolean hasCausality = true;
+
     private final String id;
 
     /** One side, with its outgoing queue. */
@@ -105,7 +108,7 @@ final class ModelLink {
             for (int i = 0; i < maxMessages && !queue.isEmpty(); i++) {
                 Message head = queue.remove();
                 if (comparison.sends(head, head.topic())) {
-                    inFlight.add(Stamps.outgoing(head, broker, offset()));
+                    inFlight.add(Stamps.outgoing(head, head.topic(), id, broker, offset(), hasCausality));
                 }
             }
             comparison.step(nanos);

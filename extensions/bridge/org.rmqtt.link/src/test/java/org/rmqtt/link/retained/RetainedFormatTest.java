@@ -25,7 +25,8 @@ class RetainedFormatTest {
             new Frame.Entries(6, true, Map.of("a/b", 7L)),
             new Frame.Changed(),
             new Frame.Ping(8),
-            new Frame.Pong(9, 10, "control"));
+            new Frame.Pong(9, 10, "control"),
+            new Frame.Causality());
 
     private final ModelSite site = new ModelSite(() -> 1_000_000);
 
@@ -49,12 +50,23 @@ class RetainedFormatTest {
         sample.add("origin of a queued repair", repair.origin().toString());
         Message gone = Repairs.empty("a/b", WriteStamp.Kind.GONE, 0, 1, 1_000_000);
         for (Message sent : List.of(
-                Stamps.outgoing(original, site, 5),
-                Stamps.outgoing(repair, site, 5),
-                Stamps.outgoing(gone, site, 0),
-                Stamps.voided(repair))) {
+                outgoing(original, 5),
+                outgoing(repair, 5),
+                outgoing(gone, 0),
+                Stamps.voided(repair),
+                Stamps.outgoing(original, "a/b", "$link/a", site, 5, true))) {
             sample.add("properties", sent.properties().userProperties().toString());
         }
+    }
+
+    private Message outgoing(Message message, long offsetMillis) {
+        return Stamps.outgoing(message, message.topic(), "$link/a", site, offsetMillis, false);
+    }
+
+    @Test
+    void aStampKeepsTheIdsOfItsWrites() {
+        WriteStamp stamp = new WriteStamp(WriteStamp.Kind.LIVE, QoS.EXACTLY_ONCE, -5, -1, Long.MIN_VALUE);
+        assertThat(WriteStamp.parse(stamp.text())).isEqualTo(stamp);
     }
 
     @Test
@@ -75,10 +87,10 @@ class RetainedFormatTest {
         MessageProperties own = new MessageProperties(
                 false, -1, null, null, null, List.of(new UserProperty(WriteStamp.PROPERTY, "G10")));
         Message event = new Message("t", new byte[1], QoS.AT_MOST_ONCE, false, own, ModelSite.CLIENT, 5);
-        assertThat(Stamps.incoming(Stamps.outgoing(event, site, 0), 0)).isEqualTo(event);
+        assertThat(Stamps.incoming(outgoing(event, 0), 0)).isEqualTo(event);
 
         Message state = new Message("t", new byte[1], QoS.AT_MOST_ONCE, true, own, ModelSite.CLIENT, 5);
-        Message arrived = Stamps.incoming(Stamps.outgoing(state, site, 0), 0);
+        Message arrived = Stamps.incoming(outgoing(state, 0), 0);
         assertThat(WriteStamp.of(arrived).orElseThrow().isRepair()).isFalse();
         assertThat(WriteStamp.removeFrom(arrived)).isEqualTo(state);
     }
