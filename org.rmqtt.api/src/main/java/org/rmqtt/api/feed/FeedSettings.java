@@ -27,6 +27,8 @@ public record FeedSettings(
         Duration maxAge,
         boolean onEveryNode,
         WhenFull whenFull) {
+    /** The maximum age of messages that do not expire. */
+    public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
     /**
      * The sets are copied.
@@ -64,8 +66,9 @@ public record FeedSettings(
         this(name, filters, retained, window, maxMessages, maxBytes, maxAge, onEveryNode, WhenFull.DROP_OLDEST);
     }
 
-    /** A window of 1,024, and a million messages, 1 GB and a week at most. */
+    /** A window of 1,024, and no limit of count, size or age. */
     public static FeedSettings of(String name, String... filters) {
-        return new FeedSettings(name, Set.of(filters), Set.of(), 1024, 1_000_000, 1L << 30, Duration.ofDays(7), false);
+        return new FeedSettings(
+                name, Set.of(filters), Set.of(), 1024, Integer.MAX_VALUE, Long.MAX_VALUE, FOREVER, false);
     }
 }

@@ -1,6 +1,5 @@
 package org.rmqtt.core.feed;
 
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,7 +11,6 @@ import org.rmqtt.state.InnerIds;
 
 /** A work queue on one node. */
 final class NodeWorkQueue extends NodeFeed implements WorkQueue {
-    private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
     private final Feeds feeds;
     private final AtomicInteger window;
@@ -43,7 +41,7 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
                 1,
                 queue.maxMessages(),
                 queue.maxBytes(),
-                FOREVER,
+                FeedSettings.FOREVER,
                 false,
                 queue.whenFull());
         Set<String> filters = new LinkedHashSet<>(settings.filters());

@@ -108,10 +108,7 @@ public final class FeedQueue implements QueuePolicy {
         if (granted == null) {
             return ofConnection;
         }
-        if (whenFull == null) {
-            return Math.max(ofConnection, GrantedQueue.DEFAULT_MAX_MESSAGES);
-        }
-        return whenFull() == WhenFull.REJECT ? Integer.MAX_VALUE : maxMessages;
+        return whenFull == null || whenFull() == WhenFull.REJECT ? Integer.MAX_VALUE : maxMessages;
     }
 
     @Override

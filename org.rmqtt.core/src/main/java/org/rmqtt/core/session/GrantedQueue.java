@@ -27,8 +27,6 @@ import org.rmqtt.state.Subscription;
  * Confined to the session's loop.
  */
 public final class GrantedQueue {
-    /** The limit while this node knows no grants, unless the link's last connection had a higher one. */
-    static final int DEFAULT_MAX_MESSAGES = 1_000_000;
 
     private static final int FILTERS_PER_COMMAND = 256;
     private static final SubscriptionOptions NOTE_OPTIONS = SubscriptionOptions.of(QoS.AT_MOST_ONCE);

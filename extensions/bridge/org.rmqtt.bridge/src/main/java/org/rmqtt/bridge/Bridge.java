@@ -20,6 +20,7 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.bridge.settings.QueueLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,7 +105,7 @@ final class Bridge implements BridgeControl {
                         : runtime.feed(queue, outlet::offer);
         site.setFeed(feed);
         flow(false);
-        deadLetters = settings.number("dead_letters.max_messages") == 0
+        deadLetters = QueueLimits.of(settings, "dead_letters").maxMessages() == 0
                 ? null
                 : new BridgeDeadLetters(site, settings.flag("on_every_node"));
         site.setDeadLetters(deadLetters == null ? null : deadLetters.store().feed());
@@ -120,15 +121,16 @@ final class Bridge implements BridgeControl {
     }
 
     private FeedSettings queue(Table settings, List<Route> routes) {
+        QueueLimits limits = QueueLimits.of(settings, "queue");
         boolean asRmqtt = settings.has("message_channel_capacity") && !settings.has("queue.max_messages");
         return new FeedSettings(
                 site.name(),
                 routes.stream().map(Route::filter).collect(Collectors.toSet()),
                 routes.stream().filter(Route::withRetained).map(Route::filter).collect(Collectors.toSet()),
                 settings.number("max_inflight"),
-                settings.number(asRmqtt ? "message_channel_capacity" : "queue.max_messages"),
-                settings.size("queue.max_size"),
-                settings.duration("queue.max_age"),
+                asRmqtt ? settings.number("message_channel_capacity") : limits.maxMessages(),
+                limits.maxBytes(),
+                limits.maxAge(),
                 settings.flag("on_every_node"),
                 WhenFull.valueOf(settings.text("queue.when_full").toUpperCase(Locale.ROOT)));
     }

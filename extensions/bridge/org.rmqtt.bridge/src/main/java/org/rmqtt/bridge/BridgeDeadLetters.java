@@ -6,13 +6,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
-import org.rmqtt.api.config.Table;
 import org.rmqtt.api.deadletter.DeadLetterStore;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.time.BrokerTime;
+import org.rmqtt.bridge.settings.QueueLimits;
 
 /** Connects a bridge to its {@link DeadLetterStore}, whose steps run on the bridge's thread. */
 final class BridgeDeadLetters implements DeadLetterStore.Owner {
@@ -31,17 +31,17 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
     BridgeDeadLetters(Site site, boolean onEveryNode) {
         this.site = site;
         this.inlet = site.deadLetterInlet();
-        Table settings = site.settings();
-        int max = settings.number("dead_letters.max_messages");
+        QueueLimits limits = QueueLimits.of(site.settings(), "dead_letters");
+        int max = limits.maxMessages();
         int window = Math.max(1, Math.min(DeadLetterStore.MAX_LISTED, max / 2));
-        Duration maxAge = settings.duration("dead_letters.max_age");
+        Duration maxAge = limits.maxAge();
         FeedSettings feed = new FeedSettings(
                 site.name() + DeadLetterStore.SUFFIX,
                 Set.of(),
                 Set.of(),
                 window,
-                Math.max(1, max - window),
-                settings.size("dead_letters.max_size"),
+                max == Integer.MAX_VALUE ? max : Math.max(1, max - window),
+                limits.maxBytes(),
                 maxAge,
                 onEveryNode);
         this.store = new DeadLetterStore<>(

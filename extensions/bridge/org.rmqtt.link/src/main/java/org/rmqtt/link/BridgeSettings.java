@@ -47,7 +47,6 @@ final class BridgeSettings {
             .with("mqtt_ver", "v5")
             // the grant shortens it
             .with("v5.session_expiry_interval", CommonKeys.ALWAYS)
-            .with("expiry_interval", "0")
             .with("sync_retained", false)
             .with("forward_bridged", true)
             // a message that matches several lines is sent once

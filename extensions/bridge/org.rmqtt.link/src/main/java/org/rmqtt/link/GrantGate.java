@@ -20,6 +20,7 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.bridge.settings.QueueLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -143,13 +144,15 @@ final class GrantGate implements LinkGate {
             return CONTROL_LIMITS;
         }
         Table grant = active.settings();
-        Duration maxAge = grant.duration("queue.max_age");
+        // zero is no limit, and overrides that of the listener
+        Duration maxAge = grant.has("queue.max_age") ? grant.duration("queue.max_age") : Duration.ZERO;
         return ClientLimits.NONE
-                .withMaxQueueMessages(grant.number("queue.max_messages"))
+                .withMaxQueueMessages(QueueLimits.of(grant, "queue").maxMessages())
                 .withMaxInflight(grant.number("max_inflight"))
                 .withMaxSubscriptions(0)
                 .withMessageExpiry(maxAge)
-                .withMaxSessionExpiry(maxAge.compareTo(MIN_SESSION_EXPIRY) > 0 ? maxAge : MIN_SESSION_EXPIRY);
+                .withMaxSessionExpiry(
+                        maxAge.isZero() || maxAge.compareTo(MIN_SESSION_EXPIRY) > 0 ? maxAge : MIN_SESSION_EXPIRY);
     }
 
     /** Checks the credentials again, against the version of the grant that the connection gets. */

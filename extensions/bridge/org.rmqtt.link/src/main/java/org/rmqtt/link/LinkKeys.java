@@ -92,19 +92,9 @@ public final class LinkKeys {
                         type = int.class,
                         absent = "1024",
                         takes = @Takes(from = "1", to = "32768")),
-                @MoreKeys.Key(
-                        name = "queue.max_messages",
-                        type = int.class,
-                        absent = "1000000",
-                        takes = @Takes(from = "1", to = MANY)),
-                @MoreKeys.Key(
-                        name = "queue.max_size",
-                        absent = "1GB",
-                        takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
-                @MoreKeys.Key(
-                        name = "queue.max_age",
-                        absent = "7d",
-                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
+                @MoreKeys.Key(name = "queue.max_messages", type = int.class, takes = @Takes(from = "1", to = MANY)),
+                @MoreKeys.Key(name = "queue.max_size", takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @MoreKeys.Key(name = "queue.max_age", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
                 @MoreKeys.Key(
                         name = "queue.when_full",
                         absent = "drop_oldest",
@@ -152,19 +142,9 @@ public final class LinkKeys {
                         absent = "256",
                         description = "The in-flight window in each direction.",
                         takes = @Takes(from = "1", to = "32768")),
-                @MoreKeys.Key(
-                        name = "queue.max_messages",
-                        type = int.class,
-                        absent = "1000000",
-                        takes = @Takes(from = "1", to = MANY)),
-                @MoreKeys.Key(
-                        name = "queue.max_age",
-                        absent = "7d",
-                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
-                @MoreKeys.Key(
-                        name = "queue.max_size",
-                        absent = "1GB",
-                        takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @MoreKeys.Key(name = "queue.max_messages", type = int.class, takes = @Takes(from = "1", to = MANY)),
+                @MoreKeys.Key(name = "queue.max_age", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
+                @MoreKeys.Key(name = "queue.max_size", takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
                 @MoreKeys.Key(name = "queue.when_full", takes = @Takes(words = {"drop_oldest", "reject"}))
             })
     interface Grants {}

@@ -9,6 +9,7 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.link.LinkQueues;
+import org.rmqtt.bridge.settings.QueueLimits;
 
 /** Tells the core which links are configured. A disabled one is: it keeps its queue and its interest. */
 final class QueueSettings {
@@ -39,15 +40,16 @@ final class QueueSettings {
                         .filter(Objects::nonNull)
                         .collect(Collectors.toSet())
                 : Set.of();
+        QueueLimits limits = QueueLimits.of(grant, "queue");
         return new LinkQueues.Grant(
                 new FeedSettings(
                         grant.text("name"),
                         topics,
                         Set.of(),
                         grant.number("max_inflight"),
-                        grant.number("queue.max_messages"),
-                        grant.size("queue.max_size"),
-                        grant.duration("queue.max_age"),
+                        limits.maxMessages(),
+                        limits.maxBytes(),
+                        limits.maxAge(),
                         false,
                         grant.text("queue.when_full").equalsIgnoreCase("reject")
                                 ? WhenFull.REJECT

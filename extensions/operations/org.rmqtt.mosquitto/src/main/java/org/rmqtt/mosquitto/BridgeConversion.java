@@ -19,6 +19,7 @@ import org.rmqtt.bridge.mqtt.TopicLine;
 
 /** Converts one {@code connection} into a bridge of {@code rmqtt-bridge-egress-mqtt}, whose key {@code topics} covers both directions. */
 final class BridgeConversion {
+    private static final String WORD = "(\"[^\"]*\"|\\S+)";
     private static final Map<String, String> VERSIONS = Map.of("mqttv31", "v3", "mqttv311", "v4", "mqttv50", "v5");
 
     private static final int MAX_V3_CLIENT_ID = 23;
@@ -255,6 +256,7 @@ final class BridgeConversion {
         } catch (IllegalArgumentException e) {
             throw option.invalid(e.getMessage());
         }
-        return line;
+        // Mosquitto's default is QoS 0, and that of a bridge here is the message's
+        return line.matches(WORD) ? line + " out 0" : line.matches(WORD + "\\s+" + WORD) ? line + " 0" : line;
     }
 }

@@ -52,12 +52,9 @@ public final class MqttKeys {
                         takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
                 @Key(name = "keepalive", absent = "60s", takes = @Takes(value = DURATION, from = "0", to = "65535s")),
                 @Key(name = "mqtt_ver", absent = "v4", takes = @Takes(words = {"v4", "v5", "v3"})),
-                @Key(name = "v4.clean_session", type = boolean.class, absent = "true"),
-                @Key(name = "v5.clean_start", type = boolean.class, absent = "true"),
-                @Key(
-                        name = "v5.session_expiry_interval",
-                        absent = "0",
-                        takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @Key(name = "v4.clean_session", type = boolean.class, absent = "false"),
+                @Key(name = "v5.clean_start", type = boolean.class, absent = "false"),
+                @Key(name = "v5.session_expiry_interval", takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
                 @Key(
                         name = "v5.receive_maximum",
                         type = int.class,
@@ -108,10 +105,7 @@ public final class MqttKeys {
                 @Key(name = "notifications_local_only", type = boolean.class, absent = "false"),
                 @Key(name = "sync_retained", type = boolean.class, absent = "true"),
                 @Key(name = "message_channel_capacity", type = int.class, takes = @Takes(from = "1", to = MANY)),
-                @Key(
-                        name = "expiry_interval",
-                        absent = "5m",
-                        takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @Key(name = "expiry_interval", absent = "0", takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
                 @Key(
                         name = "v4.last_will.topic",
                         takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),
@@ -156,7 +150,7 @@ public final class MqttKeys {
                 @Key(
                         name = "entries.#.remote.qos",
                         type = int.class,
-                        absent = "0",
+                        absent = "2",
                         takes = @Takes(from = "0", to = "2")),
                 @Key(
                         name = "entries.#.local.topic",

@@ -10,7 +10,6 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.rmqtt.bridge.Site;
 /** Between settings and messages of the broker, and packets of Netty's codec. */
 final class Packets {
     private static final int LONGEST_OLD_ID = 23;
+    private static final long NEVER_EXPIRES = 0xFFFF_FFFFL;
     static final int LARGEST = 268_435_455;
 
     private Packets() {}
@@ -43,10 +43,16 @@ final class Packets {
                 : id;
     }
 
-    /** As in RMQTT, the session is kept unless there is a table of the version. */
     static boolean isClean(Table settings, boolean isV5) {
-        return !settings.below(isV5 ? "v5" : "v4").isEmpty()
-                && settings.flag(isV5 ? "v5.clean_start" : "v4.clean_session");
+        return settings.flag(isV5 ? "v5.clean_start" : "v4.clean_session");
+    }
+
+    /** Unless it is set, a persistent session never expires, and a clean one ends with its connection. */
+    static long sessionExpirySeconds(Table settings, boolean isV5) {
+        if (isV5 && settings.has("v5.session_expiry_interval")) {
+            return settings.duration("v5.session_expiry_interval").toSeconds();
+        }
+        return isClean(settings, isV5) ? 0 : NEVER_EXPIRES;
     }
 
     /** An upgraded CONNECT is one of MQTT 5 that asks for what the settings of MQTT 3 say. */
@@ -82,13 +88,11 @@ final class Packets {
         if (site.isTest()) {
             return connect.properties(properties).build();
         }
-        Duration expiry = isUpgraded || settings.below("v5").isEmpty()
-                ? Duration.ofDays(1)
-                : settings.duration("v5.session_expiry_interval");
+
         put(
                 properties,
                 MqttProperties.SESSION_EXPIRY_INTERVAL,
-                (isUpgraded || handler != null) && isClean ? 0 : expiry.toSeconds());
+                (isUpgraded || handler != null) && isClean ? 0 : sessionExpirySeconds(settings, !isUpgraded));
         put(properties, MqttProperties.RECEIVE_MAXIMUM, settings.number("v5.receive_maximum"));
         put(properties, MqttProperties.MAXIMUM_PACKET_SIZE, Math.min(LARGEST, settings.size("v5.maximum_packet_size")));
         put(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, settings.number("v5.topic_alias_maximum"));

@@ -212,7 +212,7 @@ final class Receiving implements HeldMessages.Receiver {
         MqttProperties properties = new MqttProperties();
         Packets.put(properties, MqttProperties.SUBSCRIPTION_IDENTIFIER, hasIds ? rule.subscriptionId() : 0);
         MqttSubscriptionOption options = new MqttSubscriptionOption(
-                MqttQoS.valueOf(qos),
+                MqttQoS.valueOf(Math.min(qos, settings.number("max_qos"))),
                 !rule.filter().isShared(),
                 true,
                 withRetained

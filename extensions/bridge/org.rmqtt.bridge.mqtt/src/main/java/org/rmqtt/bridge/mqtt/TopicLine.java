@@ -13,7 +13,7 @@ import org.rmqtt.api.mqtt.Topics;
  * @param pattern a topic filter, or empty if the prefixes are whole topics
  * @param isOut whether messages go out
  * @param isIn whether they come in
- * @param qos the highest QoS on the way
+ * @param qos the highest QoS on the way; 2 if the line has none, so that messages keep theirs
  * @param localPrefix what topics begin with here
  * @param remotePrefix what they begin with there
  */
@@ -30,7 +30,7 @@ public record TopicLine(String pattern, boolean isOut, boolean isIn, QoS qos, St
                 .results()
                 .map(word -> word.group(1) == null ? word.group() : word.group(1))
                 .toList());
-        List<String> defaults = List.of("", "out", "0", "", "");
+        List<String> defaults = List.of("", "out", "2", "", "");
         words.addAll(defaults.subList(Math.min(words.size(), defaults.size()), defaults.size()));
         String way = words.get(1).toLowerCase(Locale.ROOT);
         if (words.size() > defaults.size()

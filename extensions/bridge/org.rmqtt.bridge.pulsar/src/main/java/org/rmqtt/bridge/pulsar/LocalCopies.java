@@ -72,7 +72,7 @@ final class LocalCopies {
                         arrival.qos().stream(),
                         Stream.ofNullable(entry.number("local.qos")).map(QoS::of))
                 .reduce(QoS::min)
-                .orElse(QoS.AT_MOST_ONCE);
+                .orElse(QoS.AT_LEAST_ONCE);
         for (String name : isUnwanted(arrival) ? List.<String>of() : names) {
             inlet.take(
                     arrival,

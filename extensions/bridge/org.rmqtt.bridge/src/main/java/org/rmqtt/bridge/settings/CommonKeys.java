@@ -63,39 +63,22 @@ public final class CommonKeys {
                 @Key(
                         name = "dead_letter_topic",
                         takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),
-                @Key(
-                        name = "dead_letters.max_messages",
-                        type = int.class,
-                        absent = "1000000",
-                        takes = @Takes(from = "0", to = MANY)),
-                @Key(
-                        name = "dead_letters.max_size",
-                        absent = "1GB",
-                        takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
-                @Key(
-                        name = "dead_letters.max_age",
-                        absent = "30d",
-                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS))
+                @Key(name = "dead_letters.max_messages", type = int.class, takes = @Takes(from = "0", to = MANY)),
+                @Key(name = "dead_letters.max_size", takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @Key(name = "dead_letters.max_age", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS))
             })
     public interface All {}
 
     @MoreKeys(
             prefix = BRIDGE,
             keys = {
-                @Key(
-                        name = "queue.max_messages",
-                        type = int.class,
-                        absent = "1000000",
-                        takes = @Takes(from = "1", to = MANY)),
-                @Key(
-                        name = "queue.max_size",
-                        absent = "1GB",
-                        takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @Key(name = "queue.max_messages", type = int.class, takes = @Takes(from = "1", to = MANY)),
+                @Key(name = "queue.max_size", takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
                 @Key(
                         name = "queue.when_full",
                         absent = "drop_oldest",
                         takes = @Takes(words = {"drop_oldest", "reject"})),
-                @Key(name = "queue.max_age", absent = "7d", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
+                @Key(name = "queue.max_age", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
                 @Key(
                         name = "max_inflight",
                         type = int.class,
@@ -133,10 +116,7 @@ public final class CommonKeys {
     @MoreKeys(
             prefix = BRIDGE,
             keys = {
-                @Key(
-                        name = "expiry_interval",
-                        absent = "5m",
-                        takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @Key(name = "expiry_interval", absent = "0", takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
                 @Key(name = "entries.#.remote.when", takes = @Takes(check = Condition.class)),
                 @Key(name = "entries.#.local.payload", takes = @Takes(check = Value.class)),
                 @Key(name = "entries.#.local.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
