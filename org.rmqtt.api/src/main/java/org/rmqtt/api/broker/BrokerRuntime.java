@@ -15,6 +15,7 @@ import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.feed.RemovedFeed;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.link.RetainedState;
@@ -74,6 +75,24 @@ public interface BrokerRuntime {
      * until it is too old.
      */
     void retireFeeds(String prefix);
+
+    /**
+     * The same, and records as removed those that are not configured. Their backlog is {@linkplain #removedFeeds listed}, and a later feed with
+     * the same name gets it as {@linkplain Feed.Batch#isInherited inherited}.
+     *
+     * @param configured the names without the prefix, including those of disabled feeds. The dead letters of a feed count as that feed
+     */
+    void retireFeeds(String prefix, Set<String> configured);
+
+    /** The backlogs of removed feeds that this node owns. That of a removed grant has the name of its link's feed. */
+    CompletionStage<List<RemovedFeed>> removedFeeds();
+
+    /**
+     * Deletes the queues that this node owns of a feed or a removed grant, unless the feed is open here.
+     *
+     * @return completes with the number of deleted messages; fails like {@link #kick}
+     */
+    CompletionStage<Long> deleteFeed(String name);
 
     /**
      * Completes when this node routes messages as the open feeds with this prefix say, and none to the retired ones. Fails after about 4 s.

@@ -38,6 +38,14 @@ public interface Feed extends AutoCloseable {
         /** Adds the message at an index to the drop record of the queue. The reader must still acknowledge it. */
         default void recordDrop(int index, DropReason reason) {}
 
+        /**
+         * Whether the message at an index was queued for an earlier owner of the feed's name, which was removed from the configuration. The reader
+         * should not pass it on unless an operator asks for that.
+         */
+        default boolean isInherited(int index) {
+            return false;
+        }
+
         /** Whether these messages are not this reader's business any more: they come again, or have been dropped. */
         boolean isWithdrawn();
     }
@@ -76,7 +84,7 @@ public interface Feed extends AutoCloseable {
     /** Drops what the queue has, if this node reads it; completes with how many messages that are. */
     CompletionStage<Long> clear();
 
-    /** This node reads no more. The queue stays and grows, until nobody has read it for its greatest age, or a day. */
+    /** This node reads no more. The queue stays and grows. With a maximum age, it expires when nobody has read it for that time, or a day. */
     @Override
     void close();
 }

@@ -42,6 +42,11 @@ public interface WorkQueue extends Feed {
         /** Adds the message to the drop record of the queue. The reader must still acknowledge it. */
         default void recordDrop(DropReason reason) {}
 
+        /** See {@link Feed.Batch#isInherited}. */
+        default boolean isInherited() {
+            return false;
+        }
+
         /** Whether the lease is void: the message has been deleted, or will be leased again, perhaps on another node. */
         boolean isWithdrawn();
     }

@@ -18,12 +18,15 @@ public interface WorkQueues {
     String GROUP_PREFIX = "$queue:";
 
     /**
-     * Opens a queue, and creates it if it does not exist. It stays stored, and collects messages, until it is {@linkplain #delete deleted}.
+     * Opens a queue, and creates it if it does not exist. It stays stored, and collects messages, until it is {@linkplain #retireOthers retired} or {@linkplain #delete deleted}.
      *
      * @param reader gets the oldest messages in order, if this node reads the queue; on a loop, one call at a time
      * @throws IllegalStateException if a queue of that name is open on this node
      */
     WorkQueue open(WorkQueue.Settings settings, Consumer<List<WorkQueue.Lease>> reader);
+
+    /** Stops the collecting of each stored queue that is neither configured nor open on any node. It stays stored unless it is empty. */
+    void retireOthers(Set<String> configured);
 
     /** The names of the stored queues, open or not. It reads all sessions of the cluster. */
     CompletionStage<Set<String>> stored();

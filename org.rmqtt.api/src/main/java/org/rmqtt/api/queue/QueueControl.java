@@ -20,7 +20,7 @@ public interface QueueControl {
      * One queue on this node. The metrics of all nodes add up.
      *
      * @param topicFilter empty for a queue that is not configured
-     * @param isConfigured false for a queue that is stored but no longer in the configuration; it still collects messages, and has no metrics
+     * @param isConfigured false for a queue that is stored but no longer in the configuration; it collects no messages, and has no metrics
      * @param isHere whether this node dispatches it
      * @param isFull whether it rejects publishers now; only the dispatching node reports that
      * @param oldestMillis when the oldest message was published; 0 if this node has none

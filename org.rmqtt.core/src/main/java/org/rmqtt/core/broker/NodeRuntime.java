@@ -35,6 +35,7 @@ import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.feed.RemovedFeed;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.link.RetainedState;
@@ -62,6 +63,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.feed.GuardedReader;
+import org.rmqtt.core.feed.RemovedFeeds;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.Rejection;
 import org.rmqtt.core.plugin.PublishInterception;
@@ -206,6 +208,25 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public void retireFeeds(String prefix) {
         broker.feeds().retire(prefix);
+    }
+
+    @Override
+    public void retireFeeds(String prefix, Set<String> configured) {
+        broker.feeds().retire(prefix, configured);
+    }
+
+    @Override
+    public CompletionStage<List<RemovedFeed>> removedFeeds() {
+        return removed().list();
+    }
+
+    @Override
+    public CompletionStage<Long> deleteFeed(String name) {
+        return removed().delete(name);
+    }
+
+    private RemovedFeeds removed() {
+        return broker.feeds().removed(broker.registry(), this::terminate);
     }
 
     @Override

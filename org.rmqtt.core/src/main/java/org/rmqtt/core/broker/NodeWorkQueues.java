@@ -31,6 +31,11 @@ record NodeWorkQueues(Broker broker) implements WorkQueues {
                                 broker.hooks().monitor().guard("the reader of queue " + settings.name(), reader)));
     }
 
+    @Override
+    public void retireOthers(Set<String> configured) {
+        broker.feeds().retire(InnerIds.WORK_QUEUE, configured);
+    }
+
     /** The client ids of the stored queues. A queue has several while nodes join or leave. */
     private CompletionStage<List<String>> sessions() {
         return broker.feeds()

@@ -262,7 +262,7 @@ final class SubscribeFlow {
 
     private ReasonCode refusal(Pending pending, TopicFilter filter, SubscriptionOptions options) {
         if (TopicCheck.refusal(policy, filter) != null
-                || (RewrittenFilters.isNote(filter.text()) && !(session.kind() instanceof SessionKind.LinkFeed))
+                || (RewrittenFilters.isNote(filter.text()) && !(session.kind() instanceof SessionKind.Feed))
                 || mount(filter) == null) {
             return ReasonCode.TOPIC_FILTER_INVALID;
         }

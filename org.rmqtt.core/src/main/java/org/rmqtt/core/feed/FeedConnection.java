@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
+import org.rmqtt.api.deadletter.DeadLetterStore;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -66,6 +67,10 @@ class FeedConnection extends InnerConnection {
     private long bytes;
     private boolean isFlowing;
     private boolean isAsking;
+
+    /** Messages that were published up to this time are inherited. */
+    private long removedMillis = Long.MIN_VALUE;
+
     private volatile boolean isChanging;
     private volatile boolean isSubscribed;
     private volatile Feed.Queue queue;
@@ -78,6 +83,7 @@ class FeedConnection extends InnerConnection {
         int cursor;
 
         final BitSet acknowledged = new BitSet();
+        final BitSet inherited = new BitSet(0);
         volatile boolean isDropped;
 
         @Override
@@ -130,6 +136,11 @@ class FeedConnection extends InnerConnection {
             if (cursor == all.size()) {
                 parts.remove(this);
             }
+        }
+
+        @Override
+        public boolean isInherited(int index) {
+            return inherited.get(index);
         }
 
         @Override
@@ -232,10 +243,11 @@ class FeedConnection extends InnerConnection {
     }
 
     /** Says whether batches may come, and looks at the queue. */
-    void flow(boolean flows) {
+    void flow(boolean flows, List<String> removalMarkers) {
         onLoop(() -> {
             if (isConnected()) {
                 isFlowing = flows;
+                removedMillis = RemovalMarker.millis(removalMarkers);
                 if (isSubscribed && !isAsking && !retainedDue.isEmpty()) {
                     Set<String> due = new LinkedHashSet<>(retainedDue);
                     retainedDue.clear();
@@ -243,8 +255,23 @@ class FeedConnection extends InnerConnection {
                 }
                 goOn();
                 look();
+                if (!removalMarkers.isEmpty() && isSubscribed() && !isChanging && !hasInherited()) {
+                    ask(new Unsubscribe(1, removalMarkers, PropertySet.NONE));
+                }
             }
         });
+    }
+
+    /** Dead letters wait for an operator anyway. The oldest message has no time while it is only in the journal. */
+    private boolean hasInherited() {
+        return queue.messages() > 0
+                && queue.oldestMillis() <= removedMillis
+                && !settings.name().endsWith(DeadLetterStore.SUFFIX);
+    }
+
+    /** See {@link Feed.Batch#isInherited}. */
+    boolean isInherited(Message message) {
+        return message.createdMillis() <= removedMillis;
     }
 
     private void look() {
@@ -365,6 +392,10 @@ class FeedConnection extends InnerConnection {
             filling.packetIds = Arrays.copyOf(filling.packetIds, 2 * place);
         }
         filling.packetIds[place] = packetId;
+        // a topic's retained message is its present state, which the new owner may have asked for
+        if (isInherited(message) && !session().context().services().retained().isCurrent(message)) {
+            filling.inherited.set(place);
+        }
         Message read = forReader(message);
         filling.all.add(read);
         messages++;

@@ -16,10 +16,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.deadletter.DeadLetterStore;
 import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -36,6 +38,7 @@ import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.LinkInterest;
 import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command.NodeRef;
@@ -83,9 +86,13 @@ public final class Feeds {
     private boolean hasTicked;
 
     /** A queue is abandoned if all nodes are known to close its feed. */
-    private record Retiring(String name, Seat seat, boolean isCommon, boolean isAbandoned) {
+    private record Retiring(String name, Seat seat, boolean isCommon, boolean isAbandoned, boolean isRemoved) {
         Retiring abandoned() {
-            return new Retiring(name, seat, isCommon, true);
+            return new Retiring(name, seat, isCommon, true, isRemoved);
+        }
+
+        Retiring updatedBy(Retiring later) {
+            return new Retiring(name, seat, isCommon, isAbandoned, later.isRemoved);
         }
     }
 
@@ -256,28 +263,50 @@ public final class Feeds {
         }
     }
 
+    /** The backlogs of removed feeds. The terminator ends the session with a client id. */
+    public RemovedFeeds removed(SessionRegistry registry, Function<String, CompletionStage<Boolean>> terminator) {
+        return new RemovedFeeds(this, states, registry, terminator);
+    }
+
+    boolean isOpen(String name) {
+        return open.containsKey(name);
+    }
+
     /** See {@code BrokerRuntime}. */
     public void retire(String prefix) {
+        retire(prefix, name -> false);
+    }
+
+    /** See {@code BrokerRuntime}. */
+    public void retire(String prefix, Set<String> configured) {
+        Set<String> names = configured.stream()
+                .flatMap(name -> Stream.of(prefix + name, prefix + name + DeadLetterStore.SUFFIX))
+                .collect(Collectors.toSet());
+        retire(prefix, name -> !names.contains(name));
+    }
+
+    private void retire(String prefix, Predicate<String> isRemoved) {
         // by the next look, another edit may have closed one of these to restart it
         Set<String> inUse = Set.copyOf(open.keySet());
-        begun.thenCompose(nothing -> states.read(state -> subscribed(state, prefix)))
+        begun.thenCompose(nothing -> states.read(state -> subscribed(state, prefix, isRemoved)))
                 .thenAcceptAsync(
                         found -> {
                             found.stream()
                                     .filter(each -> !inUse.contains(each.name))
-                                    .forEach(each -> retiring.putIfAbsent(each.seat.clientId(), each));
+                                    .forEach(each -> retiring.merge(each.seat.clientId(), each, Retiring::updatedBy));
                             poke();
                         },
                         loop);
     }
 
-    private List<Retiring> subscribed(BrokerState state, String prefix) {
+    private List<Retiring> subscribed(BrokerState state, String prefix, Predicate<String> isRemoved) {
         List<Retiring> found = new ArrayList<>();
         for (long node : new long[] {0, self}) {
             String start = InnerIds.feed(node, prefix);
-            for (ClientRecord client : state.clients()) {
-                if (client.clientId().startsWith(start)) {
-                    String name = client.clientId().substring(start.length() - prefix.length());
+            for (String clientId : state.feeds()) {
+                if (clientId.startsWith(start)) {
+                    ClientRecord client = state.client(clientId);
+                    String name = InnerIds.nameOfFeed(clientId);
                     FeedSettings same = new FeedSettings(
                             name,
                             Set.of(),
@@ -288,7 +317,11 @@ public final class Feeds {
                             Duration.ofSeconds(Math.max(1, client.expirySeconds())),
                             false);
                     found.add(new Retiring(
-                            name, seat(client.clientId(), connector(same, Set.of(), batch -> {})), node == 0, false));
+                            name,
+                            seat(clientId, connector(same, Set.of(), batch -> {})),
+                            node == 0,
+                            false,
+                            isRemoved.test(name)));
                 }
             }
         }
@@ -418,6 +451,6 @@ public final class Feeds {
             seat.reconcile(LinkInterest.restrict(seat.filters(), List.of()), this::poke);
             return false;
         }
-        return seat.retire();
+        return (!queue.isRemoved || seat.markRemoved(env.currentTimeMillis())) && seat.retire();
     }
 }

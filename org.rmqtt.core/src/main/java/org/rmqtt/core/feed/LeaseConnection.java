@@ -27,10 +27,17 @@ final class LeaseConnection extends FeedConnection {
     private final class Lease implements WorkQueue.Lease {
         private final LeaseWindow.Slot slot;
         private final Message message;
+        private final boolean isInherited;
 
         Lease(LeaseWindow.Slot slot) {
             this.slot = slot;
             this.message = forReader(slot.message());
+            this.isInherited = LeaseConnection.this.isInherited(message);
+        }
+
+        @Override
+        public boolean isInherited() {
+            return isInherited;
         }
 
         @Override

@@ -137,11 +137,11 @@ class NodeFeed implements Feed {
             adoptForeign(isMember, up, rank);
         }
         List<Seat> earlier = seats().filter(seat -> seat != current).toList();
-        earlier.forEach(seat -> seat.connection().ifPresent(open -> open.flow(!isPaused)));
+        earlier.forEach(seat -> seat.flow(!isPaused));
         boolean waits = earlier.stream()
                 .anyMatch(seat -> seat.connection().isPresent()
                         || current == common && isOrderedAcrossNodes() && seat.isAvailable());
-        current.connection().ifPresent(open -> open.flow(!isPaused && !waits));
+        current.flow(!isPaused && !waits);
         if (isCovered && target != null) {
             ready.complete(null);
         }

@@ -53,7 +53,13 @@ public final class NodeLinkQueues implements LinkQueues {
 
     /** See {@link SessionKind#outlivesExpiry}. */
     public static boolean outlivesExpiry(String clientId, @Nullable ClientRecord client) {
-        return SessionKind.of(clientId).outlivesExpiry(client != null && client.hasSubscriptions());
+        SessionKind kind = SessionKind.of(clientId);
+        return kind.outlivesExpiry(kind.isSiteLink() && client != null && hasInterest(client));
+    }
+
+    private static boolean hasInterest(ClientRecord client) {
+        return client.subscriptionCount() > 0
+                || (client.hasSubscriptions() && RemovalMarker.of(client).isEmpty());
     }
 
     /** Completes with why an operator may not delete a session; empty if it is not the queue of a configured link. */
@@ -68,7 +74,7 @@ public final class NodeLinkQueues implements LinkQueues {
     private boolean isConfigured(ClientRecord client) {
         SessionKind kind = SessionKind.of(client.clientId());
         if (kind instanceof SessionKind.LinkFeed) {
-            return client.isOnline() || client.hasSubscriptions();
+            return client.isOnline() || hasInterest(client);
         }
         Map<String, Grant> grants = services().registry().linkGrants();
         return kind == SessionKind.Client.LINK_SESSION

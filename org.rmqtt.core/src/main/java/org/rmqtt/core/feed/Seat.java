@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.rmqtt.api.link.FilterSet;
 import org.rmqtt.core.limits.capacity.FullMarker;
 import org.rmqtt.state.BrokerState;
@@ -18,8 +19,8 @@ final class Seat {
     private static final int QUIET_LOOKS = 4;
 
     /** What the shared state says of the queue; the owner is 0 if there is none. */
-    record Seen(long owner, boolean isOnline, boolean isAvailable, List<String> filters) {
-        static final Seen NONE = new Seen(0, false, false, List.of());
+    record Seen(long owner, boolean isOnline, boolean isAvailable, List<String> filters, List<String> removalMarkers) {
+        static final Seen NONE = new Seen(0, false, false, List.of(), List.of());
 
         static Seen of(BrokerState state, String clientId) {
             ClientRecord client = state.client(clientId);
@@ -35,7 +36,9 @@ final class Seat {
                             client.subscriptions().stream()
                                     .filter(subscription -> !FullMarker.is(subscription))
                                     .map(Subscription::text)
-                                    .toList());
+                                    .filter(text -> !RemovalMarker.is(text))
+                                    .toList(),
+                            RemovalMarker.of(client));
         }
     }
 
@@ -186,6 +189,28 @@ final class Seat {
     /** Whether {@link #reconcile} can take a step, because the state shows the result of the previous one. */
     boolean isIdle() {
         return !isOutdated && connection().filter(FeedConnection::isConnected).isPresent();
+    }
+
+    /** Says whether batches may come. */
+    void flow(boolean flows) {
+        connection().ifPresent(open -> open.flow(flows, seen.removalMarkers));
+    }
+
+    /** Takes one step towards a queue that has a {@link RemovalMarker} and no filters; returns whether it is there. */
+    boolean markRemoved(long nowMillis) {
+        boolean isMarked = !hasFilters() && !seen.removalMarkers.isEmpty();
+        FeedConnection open = connection().filter(FeedConnection::isConnected).orElse(null);
+        if (isMarked || open == null || open.isChanging()) {
+            return isMarked;
+        }
+        if (hasFilters()) {
+            // the marker of an earlier removal does not cover what was queued since
+            open.removeFilters(Stream.concat(seen.filters.stream(), seen.removalMarkers.stream())
+                    .toList());
+        } else {
+            open.addFilters(List.of(RemovalMarker.at(nowMillis)), new FilterSet(Set.of()));
+        }
+        return false;
     }
 
     /** It takes no more, and ends when it is empty; tells whether nothing comes any more. */

@@ -11,6 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply.Reason;
 import org.rmqtt.wire.SnapshotEntryProto;
@@ -336,6 +337,11 @@ public final class BrokerState {
     /** The client ids of the queues that feeds have for a single node. Call it while nothing is applied. */
     public List<String> nodeFeeds() {
         return List.copyOf(data.nodeFeeds);
+    }
+
+    /** The client ids of all queues of feeds. Call it while nothing is applied. */
+    public List<String> feeds() {
+        return Stream.concat(data.commonFeeds.stream(), data.nodeFeeds.stream()).toList();
     }
 
     /** The client ids of the sessions of accepted site links. Call it while nothing is applied. */

@@ -277,6 +277,7 @@ final class ClientRules {
         client.online = false;
         data.clients.remove(client.clientId());
         data.nodeFeeds.remove(client.clientId());
+        data.commonFeeds.remove(client.clientId());
         if (LinkIds.isDataSession(client.clientId())) {
             data.linkSessions.computeIfPresent(LinkIds.nameOfSession(client.clientId()), (name, ids) -> {
                 ids.remove(client.clientId());

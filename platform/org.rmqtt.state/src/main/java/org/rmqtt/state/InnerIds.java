@@ -75,6 +75,12 @@ public final class InnerIds {
         return INNER + "publisher/" + node + "/" + name + "/" + number;
     }
 
+    /** The name of the feed that has a queue with this client id; empty for any other client. */
+    public static String nameOfFeed(String clientId) {
+        Matcher parts = isReserved(clientId) ? OF_FEED.matcher(clientId) : null;
+        return parts != null && parts.matches() ? parts.group(2) : "";
+    }
+
     /** The node of a feed's queue; -1 for any other client. */
     public static long nodeOfFeed(String clientId) {
         Matcher parts = isReserved(clientId) ? OF_FEED.matcher(clientId) : null;

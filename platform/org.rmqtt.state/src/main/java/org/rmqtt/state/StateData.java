@@ -25,6 +25,9 @@ final class StateData {
     /** The ids of the clients that are the queue of a feed on one node. */
     final Set<String> nodeFeeds = new TreeSet<>();
 
+    /** The ids of the clients that are the queue of a feed for all nodes. */
+    final Set<String> commonFeeds = new TreeSet<>();
+
     /** The ids of the sessions of accepted site links, by link name. A link has several if its tenant has changed. */
     final Map<String, Set<String>> linkSessions = new TreeMap<>();
 
@@ -128,6 +131,8 @@ final class StateData {
         clients.put(clientId, client);
         if (InnerIds.nodeOfFeed(clientId) > 0) {
             nodeFeeds.add(clientId);
+        } else if (InnerIds.nodeOfFeed(clientId) == 0) {
+            commonFeeds.add(clientId);
         } else if (LinkIds.isDataSession(clientId)) {
             linkSessions
                     .computeIfAbsent(LinkIds.nameOfSession(clientId), name -> new TreeSet<>())

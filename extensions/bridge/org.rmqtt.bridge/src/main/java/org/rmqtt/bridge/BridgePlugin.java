@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.Constants;
@@ -75,6 +76,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
 
     // guarded by this
     private Map<String, Table> wanted = Map.of();
+
+    /** The names of all bridges, disabled ones included. */
+    private Set<String> configuredNames = Set.of();
 
     private Runnable lastConfiguration = () -> {};
 
@@ -164,7 +168,11 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
                     "Invalid configuration for {}; its bridges keep their previous settings: {}", name, e.getMessage());
             return;
         }
-        configured(schema.read(properties).usable());
+        Table settings = schema.read(properties).usable();
+        configured(settings);
+        configuredNames = configuredBridges(settings).stream()
+                .map(bridge -> bridge.text("name"))
+                .collect(Collectors.toSet());
         recordStops(enabled.keySet());
         wanted = enabled;
         if (replacer == null) {
@@ -267,7 +275,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             }
             register(context, bridge, running.get(bridge));
         });
-        runtime.retireFeeds(name + "/");
+        runtime.retireFeeds(name + "/", configuredNames);
         String names = wanted.isEmpty() ? "no bridge is enabled" : String.join(", ", wanted.keySet());
         CompletableFuture.allOf(running.values().stream()
                         .map(each -> each.ready().toCompletableFuture())
@@ -397,6 +405,11 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             }
         }
         return bridge;
+    }
+
+    /** The tables that name a bridge, whether it is enabled or not. The backlog of any other name is that of a removed bridge. */
+    protected List<Table> configuredBridges(Table settings) {
+        return settings.tables("bridges");
     }
 
     /** The key of the plug-in that pauses a bridge. */

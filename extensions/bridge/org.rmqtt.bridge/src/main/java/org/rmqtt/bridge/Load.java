@@ -41,6 +41,10 @@ final class Load {
         return batch != null;
     }
 
+    boolean isInherited(int place) {
+        return batch != null && batch.isInherited(place);
+    }
+
     boolean isWithdrawn() {
         return batch != null && batch.isWithdrawn();
     }

@@ -11,6 +11,12 @@ import org.rmqtt.expression.Variables;
 final class Router {
     private static final int ALL_ENTRIES = -1;
 
+    /** That of a parcel which becomes a dead letter without being sent. */
+    private static final Route NO_ROUTE = new Route("#", false, 0, false);
+
+    private static final String NO_ENTRY = "no entry of the bridge matches its topic";
+    private static final String INHERITED = "it was queued for a removed bridge with the same name";
+
     private final List<Route> routes;
 
     Router(List<Route> routes) {
@@ -24,16 +30,34 @@ final class Router {
      * @param position grows with each message of the feed
      */
     void route(Load load, int place, long position, Message queued) {
+        Parcel.Source source = new Parcel.Source(place, position, queued, queued.createdMillis());
         if (queued.topic().equals(Feed.APPENDED)) {
             retry(load, place, position, queued);
         } else if (load.trail().hasPassed(queued)
                 || (BridgeOrigin.marks(queued.origin()) && !load.outlet().site().forwardsBridged())) {
             count(load, Meters.Count.LOOPED);
-        } else if (!add(load, new Parcel.Source(place, position, queued, queued.createdMillis()), ALL_ENTRIES)) {
-            // its entry was removed while it was queued
-            count(load, Meters.Count.DROPPED);
-            load.recordDrop(place, DropReason.REFUSED);
+        } else if (load.isInherited(place)) {
+            reject(load, source, INHERITED);
+        } else if (!add(load, source, ALL_ENTRIES)) {
+            unmatched(load, source);
         }
+    }
+
+    /** Its entry was removed while it was queued. Narrowing a link revokes a permission, and a client can address any session directly. */
+    private static void unmatched(Load load, Parcel.Source source) {
+        if (load.outlet().site().options().hasDynamicFilters()
+                || !Topics.isValidName(source.message().topic())) {
+            count(load, Meters.Count.DROPPED);
+            load.recordDrop(source.place(), DropReason.REFUSED);
+        } else {
+            reject(load, source, NO_ENTRY);
+        }
+    }
+
+    private static void reject(Load load, Parcel.Source source, String reason) {
+        Parcel parcel = new Parcel(load, source, ALL_ENTRIES, NO_ROUTE);
+        parcel.failure = reason;
+        load.add(parcel);
     }
 
     /** Adds the parcels of any message, without checking for loops. */
@@ -45,11 +69,10 @@ final class Router {
     private void retry(Load load, int place, long position, Message queued) {
         Rejection letter = Rejection.decode(queued);
         Parcel.Source source = new Parcel.Source(place, position, letter.message(), queued.createdMillis());
-        boolean isRouted = (letter.entry() >= 0 && add(load, source, letter.entry())) || add(load, source, ALL_ENTRIES);
-        if (!isRouted && !routes.isEmpty()) {
-            Parcel parcel = new Parcel(load, source, 0, routes.get(0));
-            parcel.failure = "no entry of the bridge matches its topic";
-            load.add(parcel);
+        if (load.isInherited(place)) {
+            reject(load, source, INHERITED);
+        } else if (!((letter.entry() >= 0 && add(load, source, letter.entry())) || add(load, source, ALL_ENTRIES))) {
+            reject(load, source, NO_ENTRY);
         }
     }
 

@@ -181,6 +181,11 @@ public final class LinkPlugin extends BridgePlugin implements LinkGate, PublishI
     }
 
     @Override
+    protected List<Table> configuredBridges(Table next) {
+        return next.tables("links");
+    }
+
+    @Override
     protected void configured(Table next) {
         status.configure(next);
         settings = next;

@@ -21,6 +21,8 @@ import org.rmqtt.api.queue.QueueControl;
 
 /** One configured queue on this node: its agent, its dead letters, and its dispatcher while this node reads it. Any thread may call; the parts run on one loop. */
 final class LocalQueue {
+    private static final String INHERITED = "it was queued for a removed queue with the same name";
+
     private final Host host;
     private final QueueDefinition definition;
     private final QueueCounters counters;
@@ -43,7 +45,7 @@ final class LocalQueue {
         final AgentLinks links = new AgentLinks(definition, context, dispatcher, host.linkIds());
 
         private void giveUp(Job job, String reason) {
-            deadLetters.add(job, reason, () -> {
+            deadLetters.add(job.lease, job.message, reason, () -> {
                 dispatcher.complete(job);
                 flushSoon();
             });
@@ -115,7 +117,13 @@ final class LocalQueue {
 
     private void leased(List<WorkQueue.Lease> leases) {
         if (!isClosed) {
-            leases.forEach(dispatching().dispatcher::add);
+            for (WorkQueue.Lease lease : leases) {
+                if (lease.isInherited()) {
+                    deadLetters.add(lease, Envelope.unwrap(lease.message()), INHERITED, lease::acknowledge);
+                } else {
+                    dispatching().dispatcher.add(lease);
+                }
+            }
             flushSoon();
         }
     }

@@ -48,10 +48,10 @@ final class QueueDeadLetters implements DeadLetterStore.Owner {
         return store;
     }
 
-    /** Stores a job as a dead letter, and then runs an action. */
-    void add(Job job, String reason, Runnable done) {
-        toStore.add(new Appender.Move(job.lease, job.message, reason, () -> {
-            counters.add(QueueCounters.Name.DEAD_LETTERED, job.lease.isWithdrawn() ? 0 : 1);
+    /** Stores a leased message as a dead letter, and then runs an action. */
+    void add(WorkQueue.Lease lease, Message message, String reason, Runnable done) {
+        toStore.add(new Appender.Move(lease, message, reason, () -> {
+            counters.add(QueueCounters.Name.DEAD_LETTERED, lease.isWithdrawn() ? 0 : 1);
             done.run();
         }));
     }

@@ -60,6 +60,12 @@ record QueueDefinition(
                 .toList();
     }
 
+    /** Whether {@link #read} skips a table. */
+    static boolean hasUnusable(Map<String, ?> properties) {
+        return KeySchema.of(QueueConfig.class).read(properties).findings().stream()
+                .anyMatch(finding -> finding.kind() == Finding.Kind.UNUSABLE);
+    }
+
     private static QueueDefinition of(Table table) {
         return new QueueDefinition(
                 table.text("name"),

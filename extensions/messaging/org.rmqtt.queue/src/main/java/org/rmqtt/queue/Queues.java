@@ -86,6 +86,10 @@ public final class Queues implements QueueControl, FilterInterceptor, AutoClosea
             }
         }
         removed.forEach(name -> Optional.ofNullable(queues.remove(name)).ifPresent(LocalQueue::close));
+        // the mistake in an unusable table may be its name, so no queue counts as removed then
+        if (!QueueDefinition.hasUnusable(properties)) {
+            core.retireOthers(Set.copyOf(queues.keySet()));
+        }
         long change = generation.incrementAndGet();
         loop.execute(() -> review(change, 1));
         return CompletableFuture.allOf(queues.values().stream()

@@ -62,7 +62,7 @@ public final class QueueWatch {
             next.put(queue.name(), sample);
             List<String> problems = new ArrayList<>();
             if (!queue.isConfigured()) {
-                problems.add(" is not configured but still collects messages; configure or delete it");
+                problems.add(" is not configured but still has messages; configure or delete it");
             }
             if (queue.isFull()) {
                 problems.add(" is full and rejects publishers");

@@ -62,7 +62,7 @@ class QueueWatchTest {
                 .containsExactly(
                         "queue jobs is full and rejects publishers",
                         "queue jobs has dead letters; retry or purge them",
-                        "queue old is not configured but still collects messages; configure or delete it");
+                        "queue old is not configured but still has messages; configure or delete it");
         assertThat(found).extracting(Finding::key).doesNotHaveDuplicates();
     }
 

@@ -39,7 +39,7 @@ class QueueApiIT {
             assertThat(api.call("DELETE", QUEUE, null).status()).isEqualTo(409);
 
             broker.plugin("rmqtt-queue", "queues = []\n");
-            awaitAlarms("queue watched is not configured but still collects messages; configure or delete it");
+            awaitAlarms("queue watched is not configured but still has messages; configure or delete it");
             assertThat(api.call("DELETE", QUEUE + "/messages", null).status()).isEqualTo(409);
             assertThat(api.call("DELETE", QUEUE, null).text()).isEqualTo("{\"deleted\":\"watched\"}");
             api.await(QUEUE, answer -> answer.status() == 404);

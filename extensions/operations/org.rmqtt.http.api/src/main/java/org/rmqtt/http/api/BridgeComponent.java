@@ -20,6 +20,7 @@ import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.GuardedServices;
 import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.QueueActions;
+import org.rmqtt.http.api.node.RemovedBridges;
 
 /** Bridges, links between sites, and work queues. */
 @Component(service = BridgeComponent.class)
@@ -35,7 +36,8 @@ public final class BridgeComponent extends Feature {
         super(api);
         NodeQueries queries = api.queries;
         GuardedServices guarded = new GuardedServices(api.runtime.pluginMonitor());
-        BridgeActions actions = new BridgeActions(queries.self(), () -> guarded.bridges(bridges), plugins.actions);
+        BridgeActions actions = new BridgeActions(
+                queries.self(), () -> guarded.bridges(bridges), plugins.actions, new RemovedBridges(api.runtime));
         actions.offerTo(queries);
         api.meters.put("bridges", actions::meters);
         new BridgeEndpoints(queries, plugins.changes).addTo(endpoints);

@@ -1,12 +1,16 @@
 package org.rmqtt.http.api.endpoints;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.http.api.http.ApiException;
@@ -14,9 +18,11 @@ import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
+import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.PluginActions;
+import org.rmqtt.http.api.node.RemovedBridges;
 
 /** Changes or deletes a bridge on all nodes, by its name. */
 public record BridgeConfigEndpoints(
@@ -24,6 +30,9 @@ public record BridgeConfigEndpoints(
     private static final String PATH = "/bridges/{plugin}/{name}";
     private static final String SET = "bridge.set";
     private static final String DELETE = "bridge.delete";
+
+    /** A revocation responds without a quorum, which the deletion of a queue needs. */
+    private static final long BACKLOG_TIMEOUT_SECONDS = 2;
 
     public void addTo(List<Endpoint> all) {
         offer(SET, (bridge, keys) -> keys);
@@ -33,7 +42,7 @@ public record BridgeConfigEndpoints(
                 "DELETE",
                 PATH,
                 "delete_bridge",
-                "Deletes a bridge from the configuration of all nodes",
+                "Deletes a bridge on all nodes, with its queue and dead letters",
                 List.of(),
                 this::delete));
     }
@@ -94,10 +103,39 @@ public record BridgeConfigEndpoints(
                 : onEachNode(SET, request, keys);
     }
 
-    /** A node that applies the removal of the replicated keys also removes its node-local ones, even if it is down now. */
+    /** A backlog that cannot be deleted now stays listed as that of a removed bridge. */
     private CompletionStage<Reply> delete(Request request) {
         String plugin = request.path("plugin");
-        SavedBridge bridge = find(plugin, request.path("name"));
+        String name = request.path("name");
+        JsonObject with = Json.of("plugin", plugin, "name", name);
+        Optional<SavedBridge> saved = SavedBridge.find(plugins.values(plugin), name);
+        if (saved.isEmpty()) {
+            return deleteRemoved(plugin, name, with);
+        }
+        return deleteTable(request, plugin, saved.get())
+                .thenCompose(reply -> queries.askAll(BridgeActions.DELETE_BACKLOG, with)
+                        .handle((answers, failure) -> reply)
+                        .toCompletableFuture()
+                        .completeOnTimeout(reply, BACKLOG_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    }
+
+    private CompletionStage<Reply> deleteRemoved(String plugin, String name, JsonObject with) {
+        return queries.askAll("bridges").thenCompose(answers -> {
+            List<String> states = answers.values().stream()
+                    .flatMap(answer -> answer instanceof JsonArray rows ? Json.rows(rows) : Stream.empty())
+                    .filter(row -> BridgeActions.describes(row, plugin, name))
+                    .map(row -> row.get("state").getAsString())
+                    .distinct()
+                    .toList();
+            if (!states.equals(List.of(RemovedBridges.STATE))) {
+                throw ApiException.missing(plugin + " has no bridge " + name);
+            }
+            return changes.onEachNode(BridgeActions.DELETE_BACKLOG, with);
+        });
+    }
+
+    /** A node that applies the removal of the replicated keys also removes its node-local ones, even if it is down now. */
+    private CompletionStage<Reply> deleteTable(Request request, String plugin, SavedBridge bridge) {
         if (isReplicatedLink(plugin, bridge)) {
             JsonObject keys = bridge.withPrefix(bridge.removal(key -> requiresLog(plugin, bridge, key)));
             return changes.revokeTable(request.caller(), plugin, request.path("name"), keys);

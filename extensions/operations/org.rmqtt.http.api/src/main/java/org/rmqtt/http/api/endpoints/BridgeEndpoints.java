@@ -18,13 +18,14 @@ import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.EachNode;
 import org.rmqtt.http.api.node.NodeQueries;
+import org.rmqtt.http.api.node.RemovedBridges;
 
 /** The bridges of all nodes, each as one row. */
 public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
     private static final String ONE = "/bridges/{plugin}/{name}";
     /** The state of a bridge is the first of these that a node has. */
     private static final List<String> STATES =
-            List.of("down", "connecting", "connected", "paused", "standby", "disabled");
+            List.of("down", "connecting", "connected", "paused", "standby", "disabled", RemovedBridges.STATE);
 
     private static final NodeRows ROWS = new NodeRows(
             row -> row.get("plugin") + " " + row.get("name"),
@@ -101,8 +102,7 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
         String plugin = request.path("plugin");
         String name = request.path("name");
         return rows().thenApply(rows -> rows.stream()
-                .filter(row -> row.get("plugin").getAsString().equals(plugin)
-                        && row.get("name").getAsString().equals(name))
+                .filter(row -> BridgeActions.describes(row, plugin, name))
                 .findFirst()
                 .orElseThrow(() -> BridgeActions.missing(plugin, name)));
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.bridge.BridgeControl;
@@ -19,7 +20,14 @@ import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
 
 /** What this node says of its bridges, and does to them. */
-public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, PluginActions plugins) {
+public record BridgeActions(
+        long node, Supplier<List<BridgeControl>> bridges, PluginActions plugins, RemovedBridges removed) {
+    /** The query that deletes the backlog of a bridge that is not configured. */
+    public static final String DELETE_BACKLOG = "bridge.backlog.delete";
+
+    /** The running bridges are listed even while an event loop is stuck. */
+    private static final long REMOVED_TIMEOUT_SECONDS = 2;
+
     private static final Set<String> DEAD_LETTER_CHANGES =
             Set.of("bridge.skip", "bridge.letters.retry", "bridge.letters.purge");
 
@@ -28,10 +36,37 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
     }
 
     public void offerTo(NodeQueries queries) {
-        queries.offerAtOnce(
-                "bridges", with -> Json.array(views().map(this::show).toList()));
+        queries.offer("bridges", with -> rows().thenApply(Json::array));
+        queries.offer(
+                DELETE_BACKLOG,
+                with -> removed.delete(
+                                with.get("plugin").getAsString(),
+                                with.get("name").getAsString())
+                        .thenApply(JsonPrimitive::new));
         queries.offerEach(this::run, "bridge.pause", "bridge.pause.key", "bridge.resume", "bridge.drop", "bridge.skip");
         queries.offerEach(this::run, "bridge.test", "bridge.letters", "bridge.letters.retry", "bridge.letters.purge");
+    }
+
+    private CompletionStage<List<JsonObject>> rows() {
+        List<JsonObject> running = views().map(this::show).toList();
+        return removed.rows()
+                .toCompletableFuture()
+                .completeOnTimeout(List.of(), REMOVED_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenApply(rows -> Stream.concat(
+                                running.stream(),
+                                rows.stream()
+                                        .filter(row -> running.stream()
+                                                .noneMatch(other -> describes(
+                                                        other,
+                                                        row.get("plugin").getAsString(),
+                                                        row.get("name").getAsString()))))
+                        .toList());
+    }
+
+    /** Whether a row is that of a bridge. */
+    public static boolean describes(JsonObject row, String plugin, String name) {
+        return row.get("plugin").getAsString().equals(plugin)
+                && row.get("name").getAsString().equals(name);
     }
 
     private CompletionStage<JsonElement> run(String what, JsonObject with) {
@@ -41,7 +76,16 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
                 .filter(each -> each.view().plugin().equals(plugin)
                         && each.view().name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> missing(plugin, name));
+                .orElse(null);
+        if (bridge == null) {
+            boolean isForOneLetter =
+                    with.has("letter") && !with.get("letter").getAsString().isEmpty();
+            return removed.run(what, plugin, name, isForOneLetter).thenApply(JsonPrimitive::new);
+        }
+        if (what.matches("bridge\\.(pause|resume).*")
+                && bridge.view().pauseKey().isEmpty()) {
+            throw new ApiException(409, plugin + " has no key that pauses " + name);
+        }
         if (DEAD_LETTER_CHANGES.contains(what) && !bridge.withoutDeadLetters().isEmpty()) {
             throw new ApiException(409, bridge.withoutDeadLetters());
         }
