@@ -2,7 +2,7 @@
 import { call, caller, everywhere, get } from "../api.js";
 import { el } from "../dom.js";
 import { ask, choice } from "../forms.js";
-import { KAFKA, kindOf, KINDS, needed, pluginOf, PRESETS, SYSTEMS } from "./bridge-kinds.js";
+import { KAFKA, kindOf, KINDS, needed, pluginOf, SYSTEMS } from "./bridge-kinds.js";
 import { previewBox } from "./bridge-preview.js";
 import { listEverywhere, startEverywhere } from "./plugins.js";
 import { tableFields } from "./table-fields.js";
@@ -16,7 +16,7 @@ const onThisNode = (plugin) => ({ plugin, list: "bridges", nodes: [caller.node_i
 async function fieldsOf(kind, prefix, saved) {
   const plugin = pluginOf(kind);
   const declared = [...(await declaredKeys(onThisNode(plugin), prefix)), ...(kind.endsWith("kafka") ? KAFKA : [])];
-  const fields = tableFields({ declared, saved, main: KINDS[kind]?.(), presets: PRESETS[kind], omitted: ["name", "enable"] });
+  const fields = tableFields({ declared, saved, main: KINDS[kind]?.(), omitted: ["name", "enable"] });
   const changed = (entered) => ({ ...(!saved && { enable: true, name: entered.name.trim() }), ...fields.changed(entered) });
   return { kind, elements: fields.elements, changed, draft: (entered) => ({ plugin, bridge: withoutRemoved({ ...saved, ...changed(entered) }) }) };
 }

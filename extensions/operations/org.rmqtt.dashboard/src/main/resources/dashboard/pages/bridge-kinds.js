@@ -92,14 +92,6 @@ export const KINDS = {
   republish: () => [filter(), condition(), needed(REMOTE, "Local topic", "alerts/${level.2}"), reshaped()],
 };
 
-// As in the shipped examples: with the defaults of these keys, incoming messages would expire or have QoS 0.
-export const PRESETS = {
-  "ingress-mqtt": { expiry_interval: "0", "entries.0.remote.qos": "1" },
-  "ingress-kafka": { expiry_interval: "0" },
-  "ingress-nats": { expiry_interval: "0" },
-  "ingress-pulsar": { expiry_interval: "0", "entries.0.local.qos": "1" },
-};
-
 // The plug-in does not describe the properties of the Kafka client.
 export const KAFKA = ["security.protocol", "sasl.mechanism", "sasl.username", "sasl.password", "ssl.ca.location"].map((name) => ({
   key: "properties." + name,

@@ -41,7 +41,7 @@ const remove = (row) => withTable(row, (place, table) => deleteTable(place, tabl
 function unconfigured(row) {
   return [
     el("h2", {}, row.name, " ", badge("amber", t("not configured"))),
-    note("This queue is no longer in the configuration, but still collects messages."),
+    note("This queue is no longer in the configuration, but still has messages."),
     may("operate") && actions(backlogLink({ queue: row.name }), may("administer") && risky("Delete", deletion(row), () => call("DELETE", path(row)))),
   ];
 }

@@ -132,9 +132,18 @@ public sealed interface BrokerEvent {
     /** A subscription is gone. */
     record SessionUnsubscribed(ClientInfo client, String filter, long timeMillis) implements OfFilter {}
 
-    /** A message was taken in and routed; whether anybody subscribes to it. The packet identifier is 0 without one. */
-    record MessagePublished(Message message, int packetId, boolean hasSubscribers, long timeMillis)
+    /**
+     * A message was taken in and routed; whether anybody subscribes to it. The packet identifier is 0 without one.
+     *
+     * @param isDirect whether it is addressed to one client, so that no subscription and no feed gets it
+     */
+    record MessagePublished(Message message, int packetId, boolean hasSubscribers, long timeMillis, boolean isDirect)
             implements OfMessage {
+        /** One that is routed by its topic. */
+        public MessagePublished(Message message, int packetId, boolean hasSubscribers, long timeMillis) {
+            this(message, packetId, hasSubscribers, timeMillis, false);
+        }
+
         @Override
         public String clientId() {
             return message.origin().clientId();

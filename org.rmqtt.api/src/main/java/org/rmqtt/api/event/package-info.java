@@ -4,7 +4,7 @@
  * <p>Plug-ins register a {@link org.rmqtt.api.event.BrokerListener} as a service and import {@code [1.0,1.1)}.
  */
 @Export
-@Version("1.6.0")
+@Version("1.7.0")
 package org.rmqtt.api.event;
 
 import org.osgi.annotation.bundle.Export;

@@ -8,6 +8,7 @@ import org.rmqtt.api.broker.RouteListener;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.plugin.Guarded;
 import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.Subscription;
 
 /** Passes the changes of one routing table at a time to a {@link RouteListener}. Thread-safe. */
@@ -54,7 +55,8 @@ public final class RouteStream {
     private static void ifReported(ClientRecord client, Subscription subscription, Consumer<String> action) {
         String filter = subscription.matched();
         if (!filter.startsWith(Subscription.NOTE)
-                && !SessionKind.of(client.clientId()).isSiteLink()) {
+                && !SessionKind.of(client.clientId()).isSiteLink()
+                && !InnerIds.isObserver(client.clientId())) {
             action.accept(filter);
         }
     }

@@ -201,7 +201,11 @@ public final class ClientEvents {
             emit(
                     EventType.MESSAGE_PUBLISHED,
                     new BrokerEvent.MessagePublished(
-                            DirectTopics.shown(message), packetId, hasSubscribers, message.createdMillis()));
+                            DirectTopics.shown(message),
+                            packetId,
+                            hasSubscribers,
+                            message.createdMillis(),
+                            DirectTopics.is(message.topic())));
         }
     }
 

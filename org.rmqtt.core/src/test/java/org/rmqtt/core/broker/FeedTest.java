@@ -244,4 +244,35 @@ class FeedTest {
         }
         assertThat(file).hasContent("alarms/fire");
     }
+
+    @Test
+    void theBacklogOfARemovedFeedIsListedAndItsSuccessorInheritsIt() throws InterruptedException {
+        Feed removed = open(FeedSettings.of("p/removed", "t"), batch -> {});
+        Feed disabled = open(FeedSettings.of("p/disabled", "t"), batch -> {});
+        publish(0, 3, QoS.AT_LEAST_ONCE);
+        removed.close();
+        disabled.close();
+        node().retireFeeds("p/", Set.of("disabled"));
+        until("it is listed", () -> !await(node().removedFeeds()).isEmpty());
+        long listedMillis = System.currentTimeMillis();
+        publish(3, 4, QoS.AT_LEAST_ONCE);
+        assertThat(await(node().removedFeeds()))
+                .singleElement()
+                .matches(feed -> feed.name().equals("p/removed") && feed.queue().messages() == 3);
+
+        Feed successor = open(FeedSettings.of("p/removed", "t"), batches::add);
+        until("the clock has moved on", () -> System.currentTimeMillis() > listedMillis + 1);
+        publish(4, 5, QoS.AT_LEAST_ONCE);
+        successor.setPaused(false);
+        List<Boolean> inherited = new ArrayList<>();
+        while (inherited.size() < 4) {
+            Feed.Batch batch = batches.poll(1, TimeUnit.MINUTES);
+            IntStream.range(0, batch.messages().size()).forEach(i -> inherited.add(batch.isInherited(i)));
+            batch.acknowledge();
+        }
+        assertThat(inherited).containsExactly(true, true, true, false);
+        assertThat(await(node().removedFeeds())).isEmpty();
+        assertThat(await(node().deleteFeed("p/removed"))).as("it is open").isZero();
+        assertThat(await(node().deleteFeed("p/disabled"))).isGreaterThanOrEqualTo(3);
+    }
 }

@@ -75,6 +75,11 @@ public final class InnerIds {
         return INNER + "publisher/" + node + "/" + name + "/" + number;
     }
 
+    /** Whether it is that of a web-hook's queue, which observes messages and does not ask for them. */
+    public static boolean isObserver(String clientId) {
+        return nameOfFeed(clientId).startsWith("rmqtt-web-hook/");
+    }
+
     /** The name of the feed that has a queue with this client id; empty for any other client. */
     public static String nameOfFeed(String clientId) {
         Matcher parts = isReserved(clientId) ? OF_FEED.matcher(clientId) : null;

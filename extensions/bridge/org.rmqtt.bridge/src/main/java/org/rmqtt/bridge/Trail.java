@@ -70,6 +70,11 @@ public final class Trail {
         return "";
     }
 
+    /** Whether a message has a trail. */
+    public static boolean isMarked(Message message) {
+        return !of(message).isEmpty();
+    }
+
     String extend(Message message) {
         String before = of(message);
         return (before.isEmpty() || before.length() > MOST_HOPS * HOP_CHARS ? "" : before + " ")

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 
@@ -20,6 +21,8 @@ final class ModelFeed implements Feed {
     private final int window;
     private final Deque<Message> waiting = new ArrayDeque<>();
     private int inFlight;
+
+    Predicate<Message> isInherited = message -> false;
 
     ModelFeed(int window) {
         this.window = window;
@@ -70,6 +73,11 @@ final class ModelFeed implements Feed {
         public void acknowledgeOne(int index) {
             inFlight -= acknowledged.get(index) ? 0 : 1;
             acknowledged.set(index);
+        }
+
+        @Override
+        public boolean isInherited(int index) {
+            return isInherited.test(messages.get(index));
         }
 
         @Override

@@ -70,6 +70,8 @@ class BridgesIT {
         String keys = "; mqtt_ver = '" + version + "'";
         near.set(OUT, bridge(version, at(far) + keys) + entry("local.topic_filter = '#'"));
         far.set(OUT, bridge(version, at(near) + keys) + entry("local.topic_filter = '#'"));
+        near.await(OUT + "/" + version, "state", "connected");
+        far.await(OUT + "/" + version, "state", "connected");
         try (Probe here = new Probe("p", near.port(), "loop");
                 Probe there = new Probe("p", far.port(), "loop")) {
             for (int i = 0; i < 6; i++) {
@@ -183,21 +185,52 @@ class BridgesIT {
     }
 
     @Test
-    void aBridgeThatIsTakenOutKeepsWhatItHasAndTakesNoMore() throws Exception {
+    void theBacklogOfARemovedBridgeIsListedAndGoesToASuccessorOnlyOnRequest() throws Exception {
         String entry = entry("local.topic_filter = 'typo'");
         near.set(OUT, bridge("typo", nowhere) + entry);
         try (Probe here = new Probe("p", near.port());
                 Probe there = new Probe("p", far.port(), "typo")) {
             here.publish("typo", "before");
             near.set(OUT, "");
-            Bridged.await(
-                    near.api,
-                    "/subscriptions",
-                    answer -> answer.status() == 200 && !answer.text().contains("typo"));
+            assertThat(near.await(OUT + "/typo", "state", "removed")
+                            .get("queue_messages")
+                            .getAsInt())
+                    .isOne();
             here.publish("typo", "between");
             near.set(OUT, bridge("typo", at(far)) + entry);
             here.publish("typo", "after");
-            assertThat(List.of(there.nextText(), there.nextText())).containsExactly("typo=before", "typo=after");
+            assertThat(there.nextText()).isEqualTo("typo=after");
+            near.await(OUT + "/typo", "dead_letters", 1);
+            near.order(OUT + "/typo", "dead-letters/retry");
+            assertThat(there.nextText()).isEqualTo("typo=before");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletingABridgeDeletesItsBacklog(boolean isRemovedFirst) throws Exception {
+        String path = Bridged.path(OUT + "/deleted");
+        near.set(OUT, bridge("deleted", nowhere) + entry("local.topic_filter = 'deleted'"));
+        try (Probe here = new Probe("p", near.port())) {
+            here.publish("deleted", "unwanted");
+        }
+        near.await(OUT + "/deleted", "queue_messages", 1);
+        if (isRemovedFirst) {
+            near.set(OUT, "");
+            near.await(OUT + "/deleted", "state", "removed");
+        }
+        assertThat(near.api.call("DELETE", path, null).status()).isEqualTo(200);
+        Bridged.await(near.api, path + "/queue", answer -> answer.status() == 404);
+        assertThat(near.api.get(path).status()).isEqualTo(404);
+    }
+
+    @Test
+    void aMessageOfABridgeOnTheSameHostIsForwarded() throws Exception {
+        near.set(OUT, bridge("chain", at(far)) + entry("local.topic_filter = 'chain'"));
+        try (Probe third = new Probe("up:egress:3:0:0", near.port());
+                Probe there = new Probe("p", far.port(), "chain")) {
+            third.publish("chain", "passed on");
+            assertThat(there.nextText()).isEqualTo("chain=passed on");
         }
     }
 
@@ -312,7 +345,11 @@ class BridgesIT {
 
             String entry = "local.topic_filter = 'd'; remote.payload = ";
             near.set(OUT, bridge("<b>cloud", at(far)) + entry(entry + "'payload.value'"));
-            near.api.await("/bridges", answer -> !answer.text().contains("plant"));
+            near.await(OUT + "/plant", "state", "removed");
+            assertThat(near.api
+                            .call("DELETE", Bridged.path(OUT + "/plant"), null)
+                            .status())
+                    .isEqualTo(200);
             near.await(OUT + "/%3Cb%3Ecloud", "state", "connected");
             here.publish("d", "<i>first").publish("d", "second");
             browser.click("//a[.='Dead letters']")

@@ -159,7 +159,8 @@ class LinkRoutesIT {
     private static void aReusedNameIsWarnedAbout(Bridged hub, Peer office) throws Exception {
         office.publish("down/x", 1, "one");
         office.publish("down/x", 1, "two");
-        call(hub, "DELETE", PATH, null, 200);
+        hub.process.plugin(PLUGIN, "grants = []\n");
+        await(hub.api, "plant", "state", "removed");
         String request = "{\"name\":\"plant\",\"out\":[\"down/#\"],\"server\":\"tcp://hq:1883\",\"replace\":true}";
 
         assertThat(call(hub, "POST", "/links", request, 200)).contains("it has 2 messages", PATH + "/queue");

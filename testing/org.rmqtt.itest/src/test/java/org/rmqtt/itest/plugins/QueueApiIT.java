@@ -38,6 +38,7 @@ class QueueApiIT {
             }
             assertThat(api.call("DELETE", QUEUE, null).status()).isEqualTo(409);
 
+            publisher.publish("watched/x", 1, "left");
             broker.plugin("rmqtt-queue", "queues = []\n");
             awaitAlarms("queue watched is not configured but still has messages; configure or delete it");
             assertThat(api.call("DELETE", QUEUE + "/messages", null).status()).isEqualTo(409);

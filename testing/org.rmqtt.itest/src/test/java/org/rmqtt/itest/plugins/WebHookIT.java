@@ -299,4 +299,39 @@ class WebHookIT {
                     "message_publish", event -> text(event, "from_type").equals(origin));
         }
     }
+
+    @Test
+    void messagesWaitWhileThePluginIsStoppedAndRejectedOnesBecomeDeadLetters() throws Exception {
+        server.answer(post -> 503);
+        broker = BrokerPool.broker()
+                .plugin("rmqtt-http-api", "")
+                .plugin(NAME, "urls = ['" + server.url("/") + "']\nrule.message_publish = [{action = 'p'}]\n")
+                .borrow();
+        Api api = new Api(broker);
+        String name = api.await("/bridges", answer -> answer.text().contains(NAME))
+                .json()
+                .getAsJsonArray()
+                .get(0)
+                .getAsJsonObject()
+                .get("name")
+                .getAsString();
+        String path = "/bridges/" + NAME + "/" + name;
+        try (Client publisher = Client.clean("publisher", broker.port())) {
+            publisher.publish("t/1", "", 1);
+            api.await(path, answer -> answer.text().contains("\"down\""));
+            assertThat(api.call("PUT", "/plugins/1/" + NAME + "/unload", null).status())
+                    .isEqualTo(200);
+            publisher.publish("t/2", "", 1);
+        }
+        server.answer(post -> post.body().contains("t/1") ? 400 : 200);
+        assertThat(api.call("PUT", "/plugins/1/" + NAME + "/load", null).status())
+                .isEqualTo(200);
+        server.awaitEvent("p", event -> text(event, "topic").equals("t/2"));
+        api.await(path + "/dead-letters", answer -> answer.text().contains("HTTP status 400"));
+
+        server.answer(post -> 200);
+        assertThat(api.call("PUT", path + "/dead-letters/retry", null).status()).isEqualTo(200);
+        server.await(posts ->
+                accepted(posts).stream().anyMatch(event -> text(event, "topic").equals("t/1")));
+    }
 }

@@ -662,4 +662,32 @@ class WorkQueueTest extends ClusterScenario {
             assertThat(view.counts()).isEqualTo(Map.of(DropReason.EXPIRED, 1L));
         });
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aRemovedQueueCollectsNothingAndItsSuccessorGetsItsMessagesOnlyOnRequest(int nodes) {
+        start(nodes, properties("max_messages", 2));
+        publish("q/a", 0, 2);
+        queues.configure(Map.of());
+        cluster.scheduler().runFor(30_000);
+        publish("q/a", 2, 9);
+
+        queues.configure(properties());
+        settle();
+        publish("q/a", 9, 10);
+        Worker worker = new Worker(1, QUEUE, 16, text -> true);
+        expect(worker.client, "m9");
+        assertThat(deadTexts()).containsExactly("m0", "m1");
+    }
+
+    @Test
+    void aQueueWhoseTableIsUnusableGoesOnCollecting() {
+        start(1, properties());
+        queues.configure(properties("name", ""));
+        cluster.scheduler().runFor(30_000);
+        publish("q/a", 0, 1);
+        queues.configure(properties());
+        settle();
+        expect(new Worker(1, QUEUE, 16, text -> true).client, "m0");
+    }
 }

@@ -5,6 +5,7 @@ import java.util.function.BooleanSupplier;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Trail;
@@ -12,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the loop of a bridge with MQTT 3, which cannot carry a message's {@link Trail}: two brokers fetch from each other, or a link between
- * sites returns the messages. Repeated messages alone prove no loop, so none is dropped for that: the link reconnects with MQTT 5, and the trail decides. Thread-safe.
+ * Stops the loop of a bridge with MQTT 3, which cannot carry a message's {@link Trail}: two brokers send to or fetch from each other, or a link
+ * between sites returns the messages. Neither an address nor repeated messages prove a loop, so no message is dropped for them: the link reconnects with
+ * MQTT 5, and the trail decides. If the other side strips the trail, a {@link LoopProbe} does. Thread-safe.
  */
 final class LoopGuard {
     private static final Logger LOG = LoggerFactory.getLogger(LoopGuard.class);
@@ -42,13 +44,21 @@ final class LoopGuard {
     private volatile long loopedBefore;
     private volatile int refusals;
 
-    /** {@link Sending} guards a bridge that sends, unless a link between sites closes the loop. */
+    /** Two brokers may send to each other, so only an upgrade for repeated messages leads to an alarm. */
+    private volatile boolean hasSeenRepeats;
+
+    /** Confined to the bridge's thread. */
+    private final LoopProbe probe = new LoopProbe();
+
+    private final boolean isV5;
+
     LoopGuard(Site site, boolean sends, BooleanSupplier isFetchedFrom) {
         this.site = site;
         this.sends = sends;
         this.isFetchedFrom = isFetchedFrom;
         isClean = Packets.isClean(site.settings(), false);
-        state = site.settings().text("mqtt_ver").equals("v5") ? State.OFF : State.WATCHING;
+        isV5 = site.settings().text("mqtt_ver").equals("v5");
+        state = isV5 ? State.OFF : State.WATCHING;
     }
 
     /** On the loop of the connection. */
@@ -83,7 +93,34 @@ final class LoopGuard {
         }
     }
 
+    /** Whether a new message has to wait, because the server may be a broker that sends to this one. On the bridge's thread. */
+    boolean delays(Message message, String host) {
+        if (isV5) {
+            return false;
+        }
+        boolean mayGoBack = BridgeClients.hasPublished(message, host);
+        if (state == State.WATCHING && (mayGoBack || BridgeClients.hasConnectedFrom(host)) && !isExempt()) {
+            state = State.UPGRADED;
+            site.inlet()
+                    .fail(
+                            new IOException(
+                                    "a bridge on the server's host sends to this broker; reconnecting with MQTT 5, which prevents loops"));
+            return true;
+        }
+        return mayGoBack && !Trail.isMarked(message) && !isExempt() && probe.delays(message, BrokerTime.millis());
+    }
+
+    /** Whether a message comes from a server that is known to return this bridge's messages without their trail. On the bridge's thread. */
+    boolean isReturned(Message message, String host) {
+        return probe.isConfirmed() && !Trail.isMarked(message) && BridgeClients.hasPublished(message, host);
+    }
+
+    private boolean isExempt() {
+        return site.settings().flag("forward_bridged");
+    }
+
     private void upgrade(Inlet inlet) {
+        hasSeenRepeats = true;
         loopedBefore = site.looped();
         state = State.UPGRADED;
         inlet.fail(new IOException("messages repeat, which may be a loop; reconnecting with MQTT 5 to find out"));
@@ -105,8 +142,9 @@ final class LoopGuard {
         }
     }
 
+    /** On the bridge's thread. */
     String warning() {
-        return isUpgraded() && site.looped() > loopedBefore
+        return probe.isConfirmed() || (isUpgraded() && hasSeenRepeats && site.looped() > loopedBefore)
                 ? "has stopped a loop: the server gets the same topics from this broker, by a bridge or a link; use one two-way bridge or separate topics"
                 : "";
     }

@@ -5,6 +5,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.event.BrokerEvent;
+import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.plugin.Interception;
@@ -21,11 +23,12 @@ import org.rmqtt.bridge.Trail;
 /** rmqtt-bridge-egress-mqtt: publishes at another broker, and turns away what that one bridges back. */
 @Component(
         name = "org.rmqtt.bridge.egress.mqtt",
-        service = {Readiness.class, PluginFigures.class, PublishInterceptor.class},
+        service = {Readiness.class, PluginFigures.class, PublishInterceptor.class, BrokerListener.class},
+        property = BrokerListener.TYPES + "=ClientConnected",
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @SatisfyingConditionTarget(BridgePlugin.STARTED + MqttEgress.NAME + ")")
-public final class MqttEgress extends BridgePlugin implements PublishInterceptor {
+public final class MqttEgress extends BridgePlugin implements PublishInterceptor, BrokerListener {
     static final String NAME = "rmqtt-bridge-egress-mqtt";
 
     /** Without bridges so far. */
@@ -41,6 +44,15 @@ public final class MqttEgress extends BridgePlugin implements PublishInterceptor
     @Override
     protected List<Route> routes(Table bridge) {
         return OutRule.of(bridge, true).stream().map(OutRule::route).toList();
+    }
+
+    @Override
+    public void onEvent(BrokerEvent event) {
+        if (event instanceof BrokerEvent.ClientConnected connected) {
+            BridgeClients.connected(
+                    connected.client().clientId(),
+                    connected.client().connection().remoteText());
+        }
     }
 
     @Override

@@ -244,6 +244,9 @@ final class Sending {
             awaitRoom();
             return false;
         }
+        if (flight == null && loops.delays(message, host)) {
+            return false;
+        }
         String topic = rule.topic().apply(parcel);
         if (flight == null && goesBack(message, topic)) {
             if (!hasExplained && handler == null) {
@@ -343,16 +346,12 @@ final class Sending {
                 && (qos != QoS.EXACTLY_ONCE || openExact < (isV5 ? EXACT_IDS : OLD_EXACT_WINDOW));
     }
 
-    /** MQTT 3 carries no trail, so there nothing goes to the machine from which a bridge has brought it. */
+    /** MQTT 3 carries no trail, so there nothing goes to the server that it was consumed from. */
     private boolean goesBack(Message message, String topic) {
         Origin from = message.origin();
         boolean isFetched = from.kind() == Origin.Kind.BRIDGE && server.equals(from.remoteAddress());
-        boolean goesBack = isV5
-                ? isFetched && topic.equals(message.topic())
-                : isFetched
-                        || from.remoteAddress() != null
-                                && from.remoteAddress().startsWith(host)
-                                && from.clientId().contains(":egress:");
+        boolean goesBack =
+                isV5 ? isFetched && topic.equals(message.topic()) : isFetched || loops.isReturned(message, host);
         return goesBack && (handler != null || !site.settings().flag("forward_bridged"));
     }
 

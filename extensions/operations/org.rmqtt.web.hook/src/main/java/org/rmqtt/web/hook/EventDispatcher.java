@@ -1,24 +1,25 @@
 package org.rmqtt.web.hook;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
-import org.rmqtt.api.event.EventFields;
+import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.operation.Alarm;
@@ -31,10 +32,12 @@ import org.slf4j.LoggerFactory;
 final class EventDispatcher implements BrokerListener, AlarmListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventDispatcher.class);
     private static final long DRAIN_SECONDS = 3;
+    private static final long TICK_MILLIS = 250;
+    private static final Pattern OWN_SESSION = Pattern.compile("\\$rmqtt/[a-z]+/\\d+/" + QueueSpec.PREFIX);
 
     private final long nodeId;
     private final Path dataDirectory;
-    private final Gson gson = new GsonBuilder().disableHtmlEscaping().create();
+    private final MessageQueues queues;
     private final HookFigures figures = new HookFigures();
     private final ScheduledExecutorService executor;
     private final HttpClient client;
@@ -42,7 +45,8 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
     private volatile Map<Class<? extends BrokerEvent>, List<HookRule>> rules;
     private volatile Map<String, Target> targets = Map.of();
 
-    EventDispatcher(long nodeId, Path dataDirectory, HookSettings settings) {
+    EventDispatcher(long nodeId, Path dataDirectory, HookSettings settings, MessageQueues queues) {
+        this.queues = queues;
         this.nodeId = nodeId;
         this.dataDirectory = dataDirectory;
         AtomicInteger number = new AtomicInteger();
@@ -60,10 +64,11 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
                 .sslContext(ClientTls.context(null, null))
                 .build();
         update(settings);
+        var unused = executor.scheduleWithFixedDelay(queues::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Takes new settings; what waits for a URL that goes on being used stays. */
-    synchronized void update(HookSettings newSettings) {
+    /** Takes new settings; what waits for a URL that goes on being used stays. Completes when the rules are in effect. */
+    synchronized CompletionStage<Void> update(HookSettings newSettings) {
         boolean sameLanes = settings != null && settings.concurrencyLimit() == newSettings.concurrencyLimit();
         settings = newSettings;
         Map<String, Target> now = new LinkedHashMap<>();
@@ -73,12 +78,14 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
         }
         Map<String, Target> before = targets;
         targets = now;
+        CompletionStage<Void> applied = queues.update(QueueSpec.of(newSettings, now), executor);
         rules = HookEvent.byType(newSettings.rules());
         before.forEach((url, target) -> {
             if (now.get(url) != target) {
                 target.close();
             }
         });
+        return applied;
     }
 
     private Target target(String url) {
@@ -103,14 +110,19 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
     @Override
     public void onEvent(BrokerEvent event) {
         List<HookRule> wanted = rules.get(event.getClass());
-        if (wanted == null || isOfSystem(event)) {
+        if (wanted == null || isOfSystem(event) || isOwn(event)) {
             return;
         }
-        Map<String, Object> fields = null;
+
         for (HookRule rule : wanted) {
             if (rule.wants(event.topic())) {
-                fields = fields == null ? EventFields.of(nodeId, event) : fields;
-                send(rule, event.clientId(), json(rule, event, fields));
+                List<String> urls = new ArrayList<>(rule.urls());
+                if (event instanceof BrokerEvent.MessagePublished published) {
+                    urls.removeIf(url -> queues.accept(rule, url, published));
+                }
+                if (!urls.isEmpty()) {
+                    send(urls, event.clientId(), EventJson.of(nodeId, rule, event));
+                }
             }
         }
     }
@@ -120,28 +132,26 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
         boolean isOver = alarm.untilMillis() != 0;
         for (HookRule rule : settings.rules()) {
             if (rule.event() == (isOver ? HookEvent.ALARM_CLEARED : HookEvent.ALARM_RAISED)) {
-                Map<String, Object> shown = new LinkedHashMap<>();
-                shown.put("action", rule.action());
-                shown.put("node", nodeId);
-                shown.put("kind", alarm.kind());
-                shown.put("subject", alarm.subject());
-                shown.put("text", alarm.text());
-                shown.put("help", "docs/guides/troubleshooting.md#" + alarm.kind());
-                shown.put("raised_at", alarm.sinceMillis());
-                shown.put("time", EventFields.time(isOver ? alarm.untilMillis() : alarm.sinceMillis()));
-                send(rule, alarm.kind(), gson.toJson(shown));
+                send(rule.urls(), alarm.kind(), EventJson.of(nodeId, rule, alarm));
             }
         }
     }
 
     /** What has the same key stays in order. */
-    private void send(HookRule rule, String key, String json) {
-        for (String url : rule.urls()) {
+    private void send(List<String> urls, String key, String json) {
+        for (String url : urls) {
             Target target = targets.get(url);
             if (target != null) {
                 target.add(key, json);
             }
         }
+    }
+
+    /** The queues of the rules are no clients, and a dead letter is no publication. */
+    private static boolean isOwn(BrokerEvent event) {
+        return Feed.APPENDED.equals(event.topic())
+                || (event.clientId() != null
+                        && OWN_SESSION.matcher(event.clientId()).lookingAt());
     }
 
     /** What the broker itself publishes is told once, when it is published. */
@@ -151,28 +161,18 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
                 && !(event instanceof BrokerEvent.MessagePublished);
     }
 
-    private String json(HookRule rule, BrokerEvent event, Map<String, Object> fields) {
-        Map<String, Object> shown = new LinkedHashMap<>();
-        shown.put("action", rule.action());
-        shown.putAll(fields);
-        if (rule.event() == HookEvent.CLIENT_CONNACK && event instanceof BrokerEvent.ClientConnected connected) {
-            shown.put("conn_ack", connected.client().version().isV5() ? "Success" : "Connection Accepted");
-        }
-        shown.put("time", EventFields.time(event));
-        return gson.toJson(shown);
-    }
-
     HookFigures figures() {
         return figures;
     }
 
     long waiting() {
-        return targets.values().stream().mapToLong(Target::pending).sum();
+        return targets.values().stream().mapToLong(Target::pending).sum() + queues.size();
     }
 
     /** Gives what waits a little time to leave. */
     @Override
     public void close() {
+        queues.pause();
         CompletableFuture<?>[] drained =
                 targets.values().stream().map(Target::drained).toArray(CompletableFuture[]::new);
         try {
@@ -182,6 +182,7 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        queues.close();
         targets.values().forEach(Target::close);
         client.shutdownNow();
         executor.shutdownNow();

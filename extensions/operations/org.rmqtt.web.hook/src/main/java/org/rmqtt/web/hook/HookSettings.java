@@ -29,6 +29,7 @@ import org.rmqtt.api.mqtt.Topics;
  * @param retryMaxElapsed for how long a request is tried again
  * @param retryMultiplier by how much the pause grows with each try
  * @param hmacSecret the key of the signature, or an empty string for none
+ * @param limits those of the durable queues
  */
 record HookSettings(
         List<HookRule> rules,
@@ -39,7 +40,16 @@ record HookSettings(
         Duration httpTimeout,
         Duration retryMaxElapsed,
         double retryMultiplier,
-        String hmacSecret) {
+        String hmacSecret,
+        DurableLimits limits) {
+    /**
+     * The defaults of {@code queue_capacity} and {@code retry_max_elapsed_time} would lose acknowledged messages, so they apply to those
+     * only if they are set.
+     */
+    record DurableLimits(int maxMessages, boolean limitsRetries) {
+        static final DurableLimits NONE = new DurableLimits(Integer.MAX_VALUE, false);
+    }
+
     private static final Settings CHECK = new Settings("org.rmqtt.web.hook");
     private static final DeclaredKey LIST = new DeclaredKey("", new ValueType.Texts(), null, "");
     private static final Pattern RULE = Pattern.compile("rule\\.([a-z_]+)\\.(\\d+)\\.(action|urls|topics)");
@@ -62,7 +72,10 @@ record HookSettings(
                 ConfigValues.parseDuration(config.http__timeout()),
                 ConfigValues.parseDuration(config.retry__max__elapsed__time()),
                 config.retry__multiplier(),
-                config.hmac__secret());
+                config.hmac__secret(),
+                new DurableLimits(
+                        properties.containsKey("queue_capacity") ? config.queue__capacity() : Integer.MAX_VALUE,
+                        properties.containsKey("retry_max_elapsed_time")));
     }
 
     /** All URLs that a rule names. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.web.hook.Sender.Outcome;
 import org.rmqtt.web.hook.Sender.Result;
 
 /**
@@ -15,12 +16,18 @@ import org.rmqtt.web.hook.Sender.Result;
 final class Lane {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
+    /** A durable event may be retried for days, and should leave soon after the server is back. */
+    private static final Duration MAX_DURABLE_PAUSE = Duration.ofSeconds(10);
+
     /** A request with so many characters takes no further event. */
     private static final int MAX_REQUEST = 4 << 20;
 
+    /** After so many strikes the events are at fault, and not the server. */
+    private static final int MAX_STRIKES = 3;
+
     private final Target target;
     private final Sender sender;
-    private final ArrayDeque<String> waiting = new ArrayDeque<>();
+    private final ArrayDeque<QueuedEvent> waiting = new ArrayDeque<>();
     private boolean busy;
 
     Lane(Target target, Sender sender) {
@@ -28,7 +35,7 @@ final class Lane {
         this.sender = sender;
     }
 
-    void add(String event) {
+    void add(QueuedEvent event) {
         synchronized (waiting) {
             waiting.add(event);
             if (busy) {
@@ -40,52 +47,90 @@ final class Lane {
     }
 
     private void next() {
-        List<String> batch = new ArrayList<>();
+        List<QueuedEvent> batch = new ArrayList<>();
         synchronized (waiting) {
             int most = target.batchSize();
             for (int size = 0; batch.size() < most && size < MAX_REQUEST && !waiting.isEmpty(); ) {
-                size += waiting.peek().length();
-                batch.add(waiting.poll());
+                size += waiting.element().json().length();
+                batch.add(waiting.remove());
             }
             busy = !batch.isEmpty();
         }
         if (!batch.isEmpty()) {
-            attempt(new Attempt(batch, System.nanoTime(), FIRST_PAUSE));
+            attempt(new Attempt(batch, System.nanoTime(), FIRST_PAUSE, Long.MAX_VALUE, 0));
         }
     }
 
-    private record Attempt(List<String> batch, long sinceNanos, Duration pause) {}
+    /**
+     * One request.
+     *
+     * @param successes the count of the target when the previous attempt failed
+     * @param strikes how many attempts in a row have failed although another request had succeeded since the one before
+     */
+    private record Attempt(List<QueuedEvent> batch, long sinceNanos, Duration pause, long successes, int strikes) {}
 
     private void attempt(Attempt attempt) {
-        sender.send(attempt.batch()).whenComplete((result, failure) -> {
-            Result known = failure == null ? result : new Result(Sender.Outcome.REFUSED, String.valueOf(failure));
-            judge(attempt, known);
+        List<QueuedEvent> batch = new ArrayList<>();
+        List<QueuedEvent> withdrawn = new ArrayList<>();
+        attempt.batch().forEach(event -> (event.isWithdrawn() ? withdrawn : batch).add(event));
+        target.left(withdrawn);
+        if (batch.isEmpty()) {
+            target.execute(this::next);
+            return;
+        }
+        int strikes = target.successes() > attempt.successes() ? attempt.strikes() + 1 : 0;
+        sender.send(batch.stream().map(QueuedEvent::json).toList()).whenComplete((result, failure) -> {
+            Result known = failure == null ? result : new Result(Outcome.REFUSED, String.valueOf(failure));
+            judge(attempt, batch, known, strikes);
         });
     }
 
-    private void judge(Attempt attempt, Result result) {
+    private void judge(Attempt attempt, List<QueuedEvent> batch, Result result, int strikes) {
         HookSettings settings = target.settings();
         long left = settings.retryMaxElapsed().toNanos() - (System.nanoTime() - attempt.sinceNanos());
-        if (result.outcome() == Sender.Outcome.RETRY && left > 0) {
-            target.retried(result.detail());
-            Duration longer = Duration.ofMillis((long) (attempt.pause().toMillis() * settings.retryMultiplier()));
-            Attempt again = new Attempt(attempt.batch(), attempt.sinceNanos(), longer);
-            try {
-                target.schedule(
-                        () -> attempt(again), Math.min(left, attempt.pause().toNanos()), TimeUnit.NANOSECONDS);
-                return;
-            } catch (RejectedExecutionException e) {
-                result = new Result(Sender.Outcome.RETRY, "the plug-in is stopping");
-            }
+        List<QueuedEvent> retried = new ArrayList<>();
+        if (result.outcome() != Outcome.RETRY) {
+            target.done(batch, result);
+        } else if (batch.stream().anyMatch(QueuedEvent::isDurable) && target.takeSkip()) {
+            target.done(batch, new Result(Outcome.REFUSED, "skipped by an operator: " + result.detail()));
+        } else if (left > 0) {
+            retried.addAll(batch);
+        } else if (settings.limits().limitsRetries()) {
+            target.done(batch, result);
+        } else if (strikes >= MAX_STRIKES) {
+            target.done(batch, new Result(Outcome.REFUSED, result.detail() + ", while other requests succeeded"));
+        } else {
+            batch.stream().filter(QueuedEvent::isDurable).forEach(retried::add);
+            target.done(batch.stream().filter(event -> !event.isDurable()).toList(), result);
         }
-        target.done(attempt.batch(), result);
-        target.execute(this::next);
+        if (retried.isEmpty() || !retry(attempt, retried, result, left, strikes)) {
+            target.execute(this::next);
+        }
+    }
+
+    /** Returns false if the plug-in is stopping. */
+    private boolean retry(Attempt attempt, List<QueuedEvent> batch, Result result, long leftNanos, int strikes) {
+        target.retried(result.detail());
+        long pauseNanos = Math.min(attempt.pause().toNanos(), leftNanos > 0 ? leftNanos : Long.MAX_VALUE);
+        long longerNanos = (long) (attempt.pause().toNanos() * target.settings().retryMultiplier());
+        if (batch.stream().anyMatch(QueuedEvent::isDurable)) {
+            longerNanos = Math.min(longerNanos, MAX_DURABLE_PAUSE.toNanos());
+        }
+        Attempt again =
+                new Attempt(batch, attempt.sinceNanos(), Duration.ofNanos(longerNanos), target.successes(), strikes);
+        try {
+            target.schedule(() -> attempt(again), pauseNanos, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (RejectedExecutionException e) {
+            target.done(batch, new Result(Outcome.RETRY, "the plug-in is stopping"));
+            return false;
+        }
     }
 
     /** Forgets what waits. */
-    List<String> clear() {
+    List<QueuedEvent> clear() {
         synchronized (waiting) {
-            List<String> forgotten = List.copyOf(waiting);
+            List<QueuedEvent> forgotten = List.copyOf(waiting);
             waiting.clear();
             return forgotten;
         }

@@ -6,10 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.time.BrokerTime;
 import org.rmqtt.web.hook.Sender.Outcome;
 import org.rmqtt.web.hook.Sender.Result;
 import org.slf4j.Logger;
@@ -31,6 +33,14 @@ final class Target {
     private final long maxSize;
     private final AtomicInteger pending = new AtomicInteger();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+    /** Also counts the events of durable queues, which their windows bound. */
+    private final AtomicInteger inLanes = new AtomicInteger();
+
+    private final AtomicLong successes = new AtomicLong();
+    private final AtomicBoolean isSkipRequested = new AtomicBoolean();
+    private volatile Failure lastFailure = new Failure("", 0);
+    private volatile boolean isFailing;
     private volatile boolean closing;
     private final AtomicLong saidAt = new AtomicLong(System.nanoTime() - SAY_NANOS);
 
@@ -76,12 +86,41 @@ final class Target {
         }
         if (pending.incrementAndGet() > settings.get().queueCapacity()) {
             pending.decrementAndGet();
-            figures.dropped.increment();
-            say("dropping events: the queue is full (queue_capacity)");
+            dropped(1);
             return;
         }
         figures.waitingSize.addAndGet(event.length());
+        add(client, new QueuedEvent.InMemory(event));
+    }
+
+    /** The same without a limit. */
+    void add(String client, QueuedEvent event) {
+        inLanes.incrementAndGet();
         lanes.get(Math.floorMod(client.hashCode(), lanes.size())).add(event);
+    }
+
+    void dropped(long count) {
+        if (count > 0) {
+            figures.dropped.add(count);
+            say("dropping events: the queue is full (queue_capacity), or messages have expired");
+        }
+    }
+
+    /** Why and when a request has failed; empty if none has. */
+    record Failure(String detail, long millis) {}
+
+    Failure lastFailure() {
+        return lastFailure;
+    }
+
+    /** Whether the last request has failed with an error that is retried. */
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    /** Has the next failure of durable events count as a rejection; returns false if that was requested already. */
+    boolean requestSkip() {
+        return !isSkipRequested.getAndSet(true);
     }
 
     int pending() {
@@ -91,7 +130,7 @@ final class Target {
     /** Completes when nothing is left; for who adds nothing more. */
     CompletableFuture<Void> drained() {
         closing = true;
-        if (pending.get() == 0) {
+        if (inLanes.get() == 0) {
             drained.complete(null);
         }
         return drained;
@@ -99,10 +138,12 @@ final class Target {
 
     /** Forgets what waits; what is under way ends by itself. */
     void close() {
-        int forgotten = 0;
+        long forgotten = 0;
         for (Lane lane : lanes) {
-            List<String> events = lane.clear();
-            forgotten += events.size();
+            List<QueuedEvent> events = lane.clear();
+            forgotten += events.stream()
+                    .filter(QueuedEvent.InMemory.class::isInstance)
+                    .count();
             left(events);
         }
         if (forgotten > 0) {
@@ -135,28 +176,55 @@ final class Target {
 
     void retried(String why) {
         figures.retried.increment();
-        say(why + "; will retry");
+        isFailing = true;
+        failed(why, "; will retry");
     }
 
-    private int left(List<String> events) {
-        figures.waitingSize.addAndGet(-events.stream().mapToLong(String::length).sum());
-        return pending.addAndGet(-events.size());
-    }
-
-    void done(List<String> batch, Result result) {
-        int events = batch.size();
-        if (left(batch) == 0 && closing) {
+    /** These events are no longer in a lane. */
+    void left(List<QueuedEvent> events) {
+        for (QueuedEvent event : events) {
+            if (event instanceof QueuedEvent.InMemory) {
+                figures.waitingSize.addAndGet(-event.json().length());
+                pending.decrementAndGet();
+            }
+        }
+        if (inLanes.addAndGet(-events.size()) == 0 && closing) {
             drained.complete(null);
         }
+    }
+
+    void done(List<QueuedEvent> batch, Result result) {
+        int events = batch.size();
+        if (events == 0) {
+            return;
+        }
+        isFailing = result.outcome() == Outcome.RETRY;
         if (result.outcome() == Outcome.SENT) {
+            isSkipRequested.set(false);
+            successes.incrementAndGet();
             figures.sent.add(events);
         } else if (result.outcome() == Outcome.REFUSED) {
             figures.refused.add(events);
-            say(result.detail());
+            failed(result.detail(), "");
         } else {
             figures.givenUp.add(events);
-            say(result.detail() + "; discarded " + events + " events");
+            failed(result.detail(), "; discarded " + events + " events");
         }
+        batch.stream().filter(event -> !event.isWithdrawn()).forEach(event -> event.settle(result));
+        left(batch);
+    }
+
+    long successes() {
+        return successes.get();
+    }
+
+    boolean takeSkip() {
+        return isSkipRequested.getAndSet(false);
+    }
+
+    private void failed(String why, String consequence) {
+        lastFailure = new Failure(why, BrokerTime.millis());
+        say(why + consequence);
     }
 
     private void say(String what) {

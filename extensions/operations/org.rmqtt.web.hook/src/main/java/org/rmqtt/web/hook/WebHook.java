@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -15,6 +16,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
@@ -30,6 +32,8 @@ import org.slf4j.LoggerFactory;
 @Component(name = "org.rmqtt.web.hook", service = PluginFigures.class, immediate = true)
 @Designate(ocd = WebHook.Config.class)
 public final class WebHook implements PluginFigures {
+    static final String NAME = "rmqtt-web-hook";
+
     private static final Logger LOG = LoggerFactory.getLogger(WebHook.class);
 
     /** How the keys of a rule begin: with a {@link HookEvent} and a number. */
@@ -77,8 +81,9 @@ public final class WebHook implements PluginFigures {
         /** How many may wait. */
         @AttributeDefinition(
                 name = "Queue capacity",
-                description = "Maximum number of queued events, for each URL and for the plug-in's input queue. Further"
-                        + " events are dropped and counted.")
+                description =
+                        "Maximum number of queued events, for each URL and for the plug-in's input queue. Further"
+                                + " events are dropped and counted. It limits the durable queues of `message_publish` only if it is set.")
         @Takes(from = "1", to = "10000000")
         int queue__capacity() default 300_000;
 
@@ -86,7 +91,7 @@ public final class WebHook implements PluginFigures {
         @AttributeDefinition(
                 name = "Concurrency limit",
                 description = "Maximum number of requests in flight to each URL. The events of one client are sent in "
-                        + "order. Changing this key discards the events that are queued for a URL.")
+                        + "order. Changing this key discards the events that are queued in memory for a URL.")
         @Takes(from = "1", to = "4096")
         int concurrency__limit() default 128;
 
@@ -106,7 +111,8 @@ public final class WebHook implements PluginFigures {
         /** For how long. */
         @AttributeDefinition(
                 name = "Maximum retry time",
-                description = "How long a failed request is retried. After that, its events are discarded and counted.")
+                description = "How long a failed request is retried. After that, its events are discarded and counted."
+                        + " It applies to `message_publish` with QoS 1 or 2 only if it is set.")
         @Takes(value = Takes.Form.DURATION, from = "1ms", to = "1d")
         String retry__max__elapsed__time() default "60s";
 
@@ -136,7 +142,12 @@ public final class WebHook implements PluginFigures {
     public WebHook(BundleContext context, @Reference BrokerRuntime runtime, Map<String, Object> properties) {
         HookSettings settings = HookSettings.of(properties);
         Path data = Host.dataDirectory(context);
-        hooks = new EventDispatcher(runtime.nodeId(), data, settings);
+        hooks = new EventDispatcher(
+                runtime.nodeId(),
+                data,
+                settings,
+                new MessageQueues(
+                        runtime, control -> context.registerService(BridgeControl.class, control, null)::unregister));
         registration = context.registerService(BrokerListener.class, hooks, wanted(settings));
         alarms = context.registerService(AlarmListener.class, hooks, null);
         say(settings);
@@ -146,9 +157,9 @@ public final class WebHook implements PluginFigures {
     void modified(Map<String, Object> properties) {
         try {
             HookSettings settings = HookSettings.of(properties);
-            hooks.update(settings);
+            CompletionStage<Void> applied = hooks.update(settings);
             registration.setProperties(wanted(settings));
-            say(settings);
+            applied.thenRun(() -> say(settings));
         } catch (IllegalArgumentException e) {
             LOG.error("Configuration rejected, the previous settings remain in effect: {}", e.getMessage());
         }
@@ -183,7 +194,7 @@ public final class WebHook implements PluginFigures {
 
     @Override
     public String plugin() {
-        return "rmqtt-web-hook";
+        return NAME;
     }
 
     @Override

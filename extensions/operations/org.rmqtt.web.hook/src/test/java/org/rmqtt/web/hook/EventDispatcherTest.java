@@ -14,8 +14,11 @@ class EventDispatcherTest {
     void closingEndsTheThreadOfTheHttpClientWithoutAGarbageCollection() throws InterruptedException {
         Duration minute = Duration.ofMinutes(1);
         Set<Thread> before = Thread.getAllStackTraces().keySet();
-        EventDispatcher hooks =
-                new EventDispatcher(1, Path.of(""), new HookSettings(List.of(), 10, 1, 1, 1, minute, minute, 1, ""));
+        EventDispatcher hooks = new EventDispatcher(
+                1,
+                Path.of(""),
+                new HookSettings(List.of(), 10, 1, 1, 1, minute, minute, 1, "", HookSettings.DurableLimits.NONE),
+                ModelRuntime.noQueues());
         Thread selector = Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !before.contains(thread) && thread.getName().endsWith("-SelectorManager"))
                 .findAny()

@@ -71,8 +71,9 @@ class StallingServerTest {
                 Duration.ofSeconds(1),
                 Duration.ofSeconds(30),
                 1,
-                "");
-        try (EventDispatcher hooks = new EventDispatcher(1, Path.of(""), settings)) {
+                "",
+                HookSettings.DurableLimits.NONE);
+        try (EventDispatcher hooks = new EventDispatcher(1, Path.of(""), settings, ModelRuntime.noQueues())) {
             hooks.onEvent(new BrokerEvent.SessionTerminated("first", null, "expired", 0));
             hooks.onEvent(new BrokerEvent.SessionTerminated("second", null, "expired", 0));
 

@@ -17,8 +17,17 @@ import org.junit.jupiter.api.Test;
 
 /** What waits for a server that is slow. */
 class TargetTest {
-    private static final HookSettings SETTINGS =
-            new HookSettings(List.of(), 300_000, 1, 1, 1000, Duration.ofSeconds(5), Duration.ofSeconds(5), 2, "");
+    private static final HookSettings SETTINGS = new HookSettings(
+            List.of(),
+            300_000,
+            1,
+            1,
+            1000,
+            Duration.ofSeconds(5),
+            Duration.ofSeconds(5),
+            2,
+            "",
+            HookSettings.DurableLimits.NONE);
     private static final String LARGE = "x".repeat(1 << 20);
 
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();

@@ -1,0 +1,17 @@
+package org.rmqtt.core.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.rmqtt.test.support.format.FormatSample;
+import org.rmqtt.test.support.format.Sample;
+
+class RemovalMarkerFormatTest {
+    @FormatSample(file = "bridge-queues/removal-marker.txt", writers = RemovalMarker.class)
+    void marker(Sample sample) {
+        String marker = RemovalMarker.at(1_700_000_000_123L);
+        sample.add("subscription", marker);
+        assertThat(RemovalMarker.is(marker)).isTrue();
+        assertThat(RemovalMarker.millis(List.of(marker, RemovalMarker.at(5)))).isEqualTo(1_700_000_000_123L);
+    }
+}
