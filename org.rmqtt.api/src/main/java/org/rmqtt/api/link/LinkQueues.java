@@ -64,6 +64,15 @@ public interface LinkQueues {
      */
     CompletionStage<Long> purge(String name);
 
+    /**
+     * Whether the session with a mounted client id has messages of a removed grant. No site may connect to it until they are purged or
+     * {@linkplain #release released}.
+     */
+    boolean isHeld(String clientId);
+
+    /** Lets a grant have the messages of a removed one with its name, if this node owns them. */
+    CompletionStage<Void> release(String name);
+
     /** The part that this node owns of the queue of a disabled link or grant. */
     CompletionStage<Feed.Queue> disabledQueue(String name, boolean isGrant);
 

@@ -217,6 +217,20 @@ public final class NodeLinkQueues implements LinkQueues {
     }
 
     @Override
+    public boolean isHeld(String clientId) {
+        return GrantedQueue.isHeld(feeds.routing().client(clientId));
+    }
+
+    @Override
+    public CompletionStage<Void> release(String name) {
+        return localSessions(state -> granted(state, name))
+                .thenAccept(all -> all.forEach(session -> session.loop().execute(() -> {
+                    Objects.requireNonNull(session.outbound().feed().granted()).release();
+                    review(session, false);
+                })));
+    }
+
+    @Override
     public CompletionStage<Long> purgeDisabled(String name, boolean isGrant) {
         return purge(state -> clientIds(state, name, isGrant));
     }

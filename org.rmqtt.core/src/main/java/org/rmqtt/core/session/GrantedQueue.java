@@ -32,7 +32,7 @@ public final class GrantedQueue {
     private static final SubscriptionOptions NOTE_OPTIONS = SubscriptionOptions.of(QoS.AT_MOST_ONCE);
 
     /** What the subscriptions were last adjusted to. */
-    private record Adjusted(List<String> topics, String prefix, long epoch, boolean isOnline) {}
+    private record Adjusted(List<String> topics, String prefix, long epoch, boolean isOnline, boolean isHeld) {}
 
     private final Session session;
     private final FeedQueue queue;
@@ -42,6 +42,13 @@ public final class GrantedQueue {
     private LinkQueues.@Nullable Grant grant;
 
     private boolean isRetired;
+
+    /** Whether no grant has its name. One that has moved to another tenant still does. */
+    private boolean isRemoved;
+
+    /** Whether an operator has given the messages of a removed grant to its successor. */
+    private boolean isReleased;
+
     private @Nullable Adjusted adjusted;
     private boolean isAdjusting;
 
@@ -65,6 +72,8 @@ public final class GrantedQueue {
         Map<String, LinkQueues.Grant> grants = services().registry().linkGrants();
         LinkQueues.Grant next = grants == null ? null : grantOf(session.clientId(), grants);
         isRetired = grants != null && next == null;
+        isRemoved = grants != null && !grants.containsKey(LinkIds.nameOfSession(session.clientId()));
+        isReleased &= !isRemoved;
         if (next == null || next.equals(grant)) {
             return false;
         }
@@ -85,6 +94,21 @@ public final class GrantedQueue {
             queue.bound(Long.MAX_VALUE, Duration.ofSeconds(record.expirySeconds()));
         }
         session.outbound().drain();
+    }
+
+    /** See {@link LinkQueues#isHeld}. */
+    public static boolean isHeld(@Nullable ClientRecord client) {
+        return client != null && client.options(LinkInterest.REMOVED_GRANT) != null;
+    }
+
+    /** See {@link LinkQueues#release}. */
+    public void release() {
+        isReleased = !isRemoved;
+    }
+
+    private boolean shouldBeHeld() {
+        boolean staysHeld = !isReleased && !session.isOnline() && isHeld(session.record());
+        return (isRemoved || staysHeld) && queue.view().messages() > 0;
     }
 
     /** Whether its grant was removed, and it has nothing left to deliver. */
@@ -133,7 +157,8 @@ public final class GrantedQueue {
                         .filter(Objects::nonNull)
                         .sorted()
                         .toList();
-        return new Adjusted(topics, grant == null ? "" : grant.prefix(), session.epoch(), session.isOnline());
+        return new Adjusted(
+                topics, grant == null ? "" : grant.prefix(), session.epoch(), session.isOnline(), shouldBeHeld());
     }
 
     private @Nullable String mount(String topic) {
@@ -201,6 +226,11 @@ public final class GrantedQueue {
             interest = LinkInterest.restrict(interest, target.topics());
         }
         interest.putAll(rewritten);
+        if (target.isHeld()) {
+            interest.put(LinkInterest.REMOVED_GRANT, NOTE_OPTIONS);
+        } else {
+            interest.remove(LinkInterest.REMOVED_GRANT);
+        }
         return interest;
     }
 

@@ -21,6 +21,9 @@ public final class LinkInterest {
     private static final String SUSPENDED = NOTES + "interest/";
     private static final String PREFIX = NOTES + "prefix/";
 
+    /** The note of a queue that has messages of a removed grant. */
+    public static final String REMOVED_GRANT = NOTES + "grant/removed";
+
     /** Escaping and UTF-8 each triple a character at most, and never the same one. */
     private static final int MAX_CHARS = (Topics.MAX_BYTES - SUSPENDED.length()) / 3;
 

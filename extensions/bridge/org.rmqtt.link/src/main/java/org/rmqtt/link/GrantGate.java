@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.link.LinkConnection;
@@ -53,6 +54,10 @@ final class GrantGate implements LinkGate {
             ReasonCode.NOT_AUTHORIZED,
             "the link's listener or certificate gives it another tenant than its grant; check tenant of the grant");
 
+    private static final LinkConnection HELD = new Refused(
+            ReasonCode.SERVER_UNAVAILABLE,
+            "the accepting side has the queue of a removed grant with this name; purge it there, or resume the link there to send it");
+
     /** Its reason code does not count as a failed login, so the site's retries cause no ban. */
     private static final LinkConnection OLD_PROTOCOL = new Refused(
             ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
@@ -65,10 +70,13 @@ final class GrantGate implements LinkGate {
             .withMaxSessionExpiry(Duration.ofSeconds(1));
 
     private final Function<LinkPeer, List<LinkStage>> stages;
+    private final Predicate<String> isHeld;
     private volatile Map<String, ActiveGrant> grants = Map.of();
     private volatile String obstacle = "";
 
-    GrantGate(Function<LinkPeer, List<LinkStage>> stages) {
+    /** The predicate is {@link org.rmqtt.api.link.LinkQueues#isHeld}. */
+    GrantGate(Function<LinkPeer, List<LinkStage>> stages, Predicate<String> isHeld) {
+        this.isHeld = isHeld;
         this.stages = stages;
     }
 
@@ -167,6 +175,10 @@ final class GrantGate implements LinkGate {
         }
         if (!grant.allows(Tenant.of(client.clientId()))) {
             return WRONG_TENANT;
+        }
+        String id = client.clientId();
+        if (isHeld.test(isControl(Tenant.localView(client).clientId()) ? id.substring(0, id.lastIndexOf('/')) : id)) {
+            return HELD;
         }
         return LinkPeer.of(client, connect, grant.settings())
                 .<LinkConnection>map(peer -> new GrantedConnection(peer, grant, stages.apply(peer)))

@@ -49,7 +49,7 @@ final class Grants {
         this.access = access;
         this.context = context;
         this.bundle = bundle;
-        this.gate = new GrantGate(this::stagesOf);
+        this.gate = new GrantGate(this::stagesOf, context.runtime().linkQueues()::isHeld);
         this.denials = bundle.registerService(
                 BrokerListener.class,
                 refused,

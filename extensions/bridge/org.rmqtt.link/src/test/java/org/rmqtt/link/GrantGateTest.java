@@ -10,8 +10,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -48,7 +50,8 @@ class GrantGateTest {
     private static final UserProperty CONTROL = new UserProperty("$link/control", "1");
     private static final List<UserProperty> PROPERTIES = List.of(SITE, FEATURES, CONTROL);
 
-    private final GrantGate gate = new GrantGate(peer -> List.of());
+    private final Set<String> held = new HashSet<>();
+    private final GrantGate gate = new GrantGate(peer -> List.of(), held::contains);
 
     private static List<Table> grants(Object... keysAndValues) {
         Map<String, Object> properties = new HashMap<>(Map.of(
@@ -102,6 +105,15 @@ class GrantGateTest {
 
     private static String delivered(LinkConnection link, String topic) {
         return outcome(link.onDeliver(message(topic, null)));
+    }
+
+    @Test
+    void noConnectionGetsTheQueueOfARemovedGrant() {
+        gate.configure(grants("secret_hash", HASH));
+        held.add(DATA);
+        for (String id : List.of(DATA, DATA + "/1")) {
+            assertThat(open(id).admit().toCompletableFuture().join()).asString().contains("removed grant");
+        }
     }
 
     @Test

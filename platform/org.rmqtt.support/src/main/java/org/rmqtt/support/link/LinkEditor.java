@@ -110,9 +110,10 @@ final class LinkEditor {
                     return entry.changes(keys);
                 },
                 warnings);
-        backlog.ifPresent(queue -> warnings.add("the site will receive the queue of any removed grant named "
-                + request.name() + ": " + queue + ". If that was another site's, purge it before this one"
-                + " joins, with DELETE /api/v1/bridges/" + LinkIds.PLUGIN + "/" + request.name() + "/queue"));
+        backlog.ifPresent(queue -> warnings.add("the site cannot connect while the queue of any removed grant named "
+                + request.name() + " has messages: " + queue + ". Purge it with DELETE /api/v1/bridges/"
+                + LinkIds.PLUGIN + "/" + request.name() + "/queue, or send it to this site with PUT /api/v1/bridges/"
+                + LinkIds.PLUGIN + "/" + request.name() + "/resume"));
         List<String> in = filters(grant.getOrDefault("in", List.of()));
         List<String> out = filters(grant.getOrDefault("out", List.of()));
         summary.add("Granted the link " + request.name() + " in " + place);

@@ -15,6 +15,7 @@ import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.feed.DynamicFeed;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.RemovedFeed;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.link.LinkQueues;
 import org.rmqtt.api.mqtt.QoS;
@@ -243,6 +244,27 @@ class LinkQueueTest extends ClusterScenario {
         assertThat(filters(ID)).isEmpty();
         cluster.scheduler().runFor(30_000);
         assertThat(await(runtime(1).linkQueues().status("site"))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theQueueOfARemovedGrantIsHeldUntilItIsPurgedOrReleased(boolean purges) {
+        startOutage(1, grant(100, "a/#"));
+        send("a/x", 0, 2);
+        configure(List.of());
+        assertThat(await(runtime(1).removedFeeds())).singleElement().returns("rmqtt-link/site", RemovedFeed::name);
+        restartAfter(Duration.ofMinutes(1));
+        configure(grant(100, "a/#"), "");
+        LinkQueues queues = runtime(1).linkQueues();
+        assertThat(queues.isHeld(ID)).isTrue();
+
+        if (purges) {
+            await(queues.purge("site"));
+        } else {
+            await(queues.release("site"));
+        }
+        until("it is not held", () -> !queues.isHeld(ID));
+        assertThat(queue(1).messages()).isEqualTo(purges ? 0 : 2);
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -64,12 +65,7 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                 List.of(),
                 request -> change(request, "bridge.pause")));
         all.add(new Endpoint(
-                "PUT",
-                ONE + "/resume",
-                "resume_bridge",
-                "Resumes a paused bridge",
-                List.of(),
-                request -> change(request, "bridge.resume")));
+                "PUT", ONE + "/resume", "resume_bridge", "Resumes a paused bridge", List.of(), this::resume));
         all.add(new Endpoint(
                 "DELETE",
                 ONE + "/queue",
@@ -135,6 +131,13 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                             ? changes.configure(request.caller(), plugin, Json.of(key, what.equals("bridge.pause")))
                             : direct.get());
         });
+    }
+
+    private CompletionStage<Reply> resume(Request request) {
+        return request.path("plugin").equals(LinkIds.PLUGIN)
+                ? queries.askAll(BridgeActions.RELEASE, named(request))
+                        .thenCompose(answers -> change(request, "bridge.resume"))
+                : change(request, "bridge.resume");
     }
 
     private CompletionStage<Reply> drop(Request request) {

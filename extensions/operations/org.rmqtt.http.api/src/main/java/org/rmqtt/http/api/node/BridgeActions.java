@@ -25,6 +25,9 @@ public record BridgeActions(
     /** The query that deletes the backlog of a bridge that is not configured. */
     public static final String DELETE_BACKLOG = "bridge.backlog.delete";
 
+    /** The query that gives a grant the queue of a removed one. */
+    public static final String RELEASE = "link.release";
+
     /** The running bridges are listed even while an event loop is stuck. */
     private static final long REMOVED_TIMEOUT_SECONDS = 2;
 
@@ -43,6 +46,12 @@ public record BridgeActions(
                                 with.get("plugin").getAsString(),
                                 with.get("name").getAsString())
                         .thenApply(JsonPrimitive::new));
+        queries.offer(
+                RELEASE,
+                with -> removed.runtime()
+                        .linkQueues()
+                        .release(with.get("name").getAsString())
+                        .thenApply(done -> Json.of()));
         queries.offerEach(this::run, "bridge.pause", "bridge.pause.key", "bridge.resume", "bridge.drop", "bridge.skip");
         queries.offerEach(this::run, "bridge.test", "bridge.letters", "bridge.letters.retry", "bridge.letters.purge");
     }
