@@ -132,7 +132,7 @@ class BridgeKeysIT {
 
     @Test
     void linesOfMosquittoHaveItsDefaults() {
-        assertThat(TopicLine.parse("a/#")).isEqualTo(new TopicLine("a/#", true, false, QoS.AT_MOST_ONCE, "", ""));
+        assertThat(TopicLine.parse("a/#")).isEqualTo(new TopicLine("a/#", true, false, QoS.EXACTLY_ONCE, "", ""));
         assertThat(TopicLine.parse("# in 2 \"\" far/"))
                 .isEqualTo(new TopicLine("#", false, true, QoS.EXACTLY_ONCE, "", "far/"));
     }

@@ -308,7 +308,8 @@ class WebHookIT {
                 .plugin(NAME, "urls = ['" + server.url("/") + "']\nrule.message_publish = [{action = 'p'}]\n")
                 .borrow();
         Api api = new Api(broker);
-        String name = api.await("/bridges", answer -> answer.text().contains(NAME))
+        api.await("/bridges", answer -> answer.text().contains(NAME));
+        String name = api.get("/bridges")
                 .json()
                 .getAsJsonArray()
                 .get(0)
