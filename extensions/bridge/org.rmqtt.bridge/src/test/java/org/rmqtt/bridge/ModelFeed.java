@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedState;
 import org.rmqtt.api.mqtt.Message;
@@ -24,6 +25,8 @@ final class ModelFeed implements Feed {
 
     /** Null if nothing is persisted. */
     private ModelJournal journal;
+
+    Predicate<Message> isInherited = message -> false;
 
     ModelFeed(int window) {
         this.window = window;
@@ -91,6 +94,11 @@ final class ModelFeed implements Feed {
             }
             inFlight -= acknowledged.get(index) ? 0 : 1;
             acknowledged.set(index);
+        }
+
+        @Override
+        public boolean isInherited(int index) {
+            return isInherited.test(messages.get(index));
         }
 
         @Override

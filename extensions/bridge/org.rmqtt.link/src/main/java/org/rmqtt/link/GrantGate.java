@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.link.LinkConnection;
@@ -20,6 +21,7 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.bridge.settings.QueueLimits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,10 @@ final class GrantGate implements LinkGate {
             ReasonCode.NOT_AUTHORIZED,
             "the link's listener or certificate gives it another tenant than its grant; check tenant of the grant");
 
+    private static final LinkConnection HELD = new Refused(
+            ReasonCode.SERVER_UNAVAILABLE,
+            "the accepting side has the queue of a removed grant with this name; purge it there, or resume the link there to send it");
+
     /** Its reason code does not count as a failed login, so the site's retries cause no ban. */
     private static final LinkConnection OLD_PROTOCOL = new Refused(
             ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
@@ -64,10 +70,13 @@ final class GrantGate implements LinkGate {
             .withMaxSessionExpiry(Duration.ofSeconds(1));
 
     private final Function<LinkPeer, List<LinkStage>> stages;
+    private final Predicate<String> isHeld;
     private volatile Map<String, ActiveGrant> grants = Map.of();
     private volatile String obstacle = "";
 
-    GrantGate(Function<LinkPeer, List<LinkStage>> stages) {
+    /** The predicate is {@link org.rmqtt.api.link.LinkQueues#isHeld}. */
+    GrantGate(Function<LinkPeer, List<LinkStage>> stages, Predicate<String> isHeld) {
+        this.isHeld = isHeld;
         this.stages = stages;
     }
 
@@ -143,13 +152,15 @@ final class GrantGate implements LinkGate {
             return CONTROL_LIMITS;
         }
         Table grant = active.settings();
-        Duration maxAge = grant.duration("queue.max_age");
+        // zero is no limit, and overrides that of the listener
+        Duration maxAge = grant.has("queue.max_age") ? grant.duration("queue.max_age") : Duration.ZERO;
         return ClientLimits.NONE
-                .withMaxQueueMessages(grant.number("queue.max_messages"))
+                .withMaxQueueMessages(QueueLimits.of(grant, "queue").maxMessages())
                 .withMaxInflight(grant.number("max_inflight"))
                 .withMaxSubscriptions(0)
                 .withMessageExpiry(maxAge)
-                .withMaxSessionExpiry(maxAge.compareTo(MIN_SESSION_EXPIRY) > 0 ? maxAge : MIN_SESSION_EXPIRY);
+                .withMaxSessionExpiry(
+                        maxAge.isZero() || maxAge.compareTo(MIN_SESSION_EXPIRY) > 0 ? maxAge : MIN_SESSION_EXPIRY);
     }
 
     /** Checks the credentials again, against the version of the grant that the connection gets. */
@@ -164,6 +175,10 @@ final class GrantGate implements LinkGate {
         }
         if (!grant.allows(Tenant.of(client.clientId()))) {
             return WRONG_TENANT;
+        }
+        String id = client.clientId();
+        if (isHeld.test(isControl(Tenant.localView(client).clientId()) ? id.substring(0, id.lastIndexOf('/')) : id)) {
+            return HELD;
         }
         return LinkPeer.of(client, connect, grant.settings())
                 .<LinkConnection>map(peer -> new GrantedConnection(peer, grant, stages.apply(peer)))

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -18,13 +19,14 @@ import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
 import org.rmqtt.http.api.node.EachNode;
 import org.rmqtt.http.api.node.NodeQueries;
+import org.rmqtt.http.api.node.RemovedBridges;
 
 /** The bridges of all nodes, each as one row. */
 public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
     private static final String ONE = "/bridges/{plugin}/{name}";
     /** The state of a bridge is the first of these that a node has. */
     private static final List<String> STATES =
-            List.of("down", "connecting", "connected", "paused", "standby", "disabled");
+            List.of("down", "connecting", "connected", "paused", "standby", "disabled", RemovedBridges.STATE);
 
     private static final NodeRows ROWS = new NodeRows(
             row -> row.get("plugin") + " " + row.get("name"),
@@ -63,12 +65,7 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                 List.of(),
                 request -> change(request, "bridge.pause")));
         all.add(new Endpoint(
-                "PUT",
-                ONE + "/resume",
-                "resume_bridge",
-                "Resumes a paused bridge",
-                List.of(),
-                request -> change(request, "bridge.resume")));
+                "PUT", ONE + "/resume", "resume_bridge", "Resumes a paused bridge", List.of(), this::resume));
         all.add(new Endpoint(
                 "DELETE",
                 ONE + "/queue",
@@ -101,8 +98,7 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
         String plugin = request.path("plugin");
         String name = request.path("name");
         return rows().thenApply(rows -> rows.stream()
-                .filter(row -> row.get("plugin").getAsString().equals(plugin)
-                        && row.get("name").getAsString().equals(name))
+                .filter(row -> BridgeActions.describes(row, plugin, name))
                 .findFirst()
                 .orElseThrow(() -> BridgeActions.missing(plugin, name)));
     }
@@ -135,6 +131,13 @@ public record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                             ? changes.configure(request.caller(), plugin, Json.of(key, what.equals("bridge.pause")))
                             : direct.get());
         });
+    }
+
+    private CompletionStage<Reply> resume(Request request) {
+        return request.path("plugin").equals(LinkIds.PLUGIN)
+                ? queries.askAll(BridgeActions.RELEASE, named(request))
+                        .thenCompose(answers -> change(request, "bridge.resume"))
+                : change(request, "bridge.resume");
     }
 
     private CompletionStage<Reply> drop(Request request) {
