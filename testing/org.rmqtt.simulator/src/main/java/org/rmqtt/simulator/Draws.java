@@ -23,8 +23,10 @@ final class Draws {
 
     private Draws() {}
 
+    /** A quarter of the clusters have every key unset. Their machines may still be small. */
     static SimCluster cluster(Dice dice) {
         int nodes = dice.pick(List.of(1, 3, 3, 3, 3, 3, 3, 4, 5, 5));
+        boolean isUnset = dice.oneIn(4);
         SimCluster.Settings settings = new SimCluster.Settings(
                 nodes,
                 Duration.ofMillis(dice.pick(List.of(2000, 5000))),
@@ -32,10 +34,11 @@ final class Draws {
                 dice.oneIn(3) ? 32 << 20 : 256 << 20,
                 dice.pick(POLICIES).forMembers(nodes),
                 Limits.draw(dice));
-        SimCluster cluster = new SimCluster(dice.next(), settings);
+        SimCluster cluster =
+                isUnset ? SimCluster.withDefaults(dice.next(), settings) : new SimCluster(dice.next(), settings);
         cluster.scheduler().setJitterMicros(dice.pick(List.of(20, 100, 1000)));
         cluster.network().limitBandwidth(dice.pick(List.of(4L << 20, 100L << 20, SimNetwork.UNLIMITED)));
-        if (dice.oneIn(3)) {
+        if (!isUnset && dice.oneIn(3)) {
             cluster.nodes().forEach(node -> node.setZone(dice.pick(List.of("a", "b", "c", ""))));
         }
         return cluster;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
@@ -29,6 +30,15 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
         SimNode node = dice.oneIn(4) && cluster.log().leader() != 0
                 ? cluster.node(cluster.log().leader())
                 : any;
+        return begin(node, cluster, budget, dice);
+    }
+
+    /** The same on a node of the caller's choice. */
+    Runnable beginOn(SimNode node, SimCluster cluster, FaultBudget budget) {
+        return begin(node, cluster, budget, new Dice(seed));
+    }
+
+    private Runnable begin(SimNode node, SimCluster cluster, FaultBudget budget, Dice dice) {
         cluster.note("FAULT " + kind + " begins on node" + node.id() + " for " + durationMillis + " ms");
         return switch (kind) {
             case CRASH ->
@@ -63,7 +73,7 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case NARROW_LINK -> narrow(cluster.network(), node.id(), dice);
             case CLOCK -> ClockSteps.begin(cluster, node, dice);
             case UPDATE -> once(() -> node.updatePlugin(durationMillis));
-            case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis, true));
+            case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis, ClusterSettings.DEFAULT.drainsOnStop()));
             case DETACH -> once(() -> node.stopPlugin(durationMillis, false));
             case STORAGE_RESTART -> once(() -> node.updateStorage(durationMillis));
             case STORAGE_UNLOAD ->

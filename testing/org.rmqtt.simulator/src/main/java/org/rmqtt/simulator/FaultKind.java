@@ -26,7 +26,7 @@ public enum FaultKind {
     TERMINATE(true),
     /** The cluster plug-in is updated in place. */
     UPDATE(true),
-    /** The cluster plug-in is stopped with {@code on_stop = "drain"}, and started again. */
+    /** The cluster plug-in is stopped with {@code on_stop} unset, and started again. */
     PLUGIN_STOP(true),
     /** The storage bundle is updated in place. */
     STORAGE_RESTART(true),
@@ -62,6 +62,11 @@ public enum FaultKind {
         Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
         kinds.removeIf(kind -> !kind.isOnByDefault);
         return kinds;
+    }
+
+    /** Whether it ends a process, and with that all work that is only in its memory. */
+    boolean endsProcess() {
+        return this == CRASH || this == POWER || this == TERMINATE || this == WIPE || this == MEMBERSHIP;
     }
 
     /** The name on the command line. */

@@ -20,8 +20,10 @@ final class RunCheck {
     private final Workload workload;
     private final Timeline timeline;
     private final PresenceCheck presence;
+    private final Optional<BacklogWorkload> backlog;
 
-    RunCheck(SimCluster cluster, Workload workload, Timeline timeline) {
+    RunCheck(SimCluster cluster, Workload workload, Optional<BacklogWorkload> backlog, Timeline timeline) {
+        this.backlog = backlog;
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.workload = workload;
@@ -58,7 +60,9 @@ final class RunCheck {
             finish(
                     () -> {
                         cluster.nodes().forEach(SimNode::start);
+                        Optional<String> ofBacklog = backlog.flatMap(BacklogWorkload::unfinished);
                         return history.unfinished()
+                                .or(() -> ofBacklog)
                                 .or(workload::rivalry)
                                 .or(this::divergence)
                                 .or(() -> presence.violation(workload.clients()));
@@ -66,15 +70,26 @@ final class RunCheck {
                     millis,
                     history);
         }
+        backlog.flatMap(BacklogWorkload::violation).ifPresent(RunCheck::fail);
     }
 
     /** Runs in steps until nothing is unfinished, and checks the history. */
     void finish(Supplier<Optional<String>> unfinished, long stepMillis, History history) {
+        poll(unfinished, stepMillis);
+        history.violation().or(unfinished).ifPresent(RunCheck::fail);
+    }
+
+    private void poll(Supplier<Optional<String>> unfinished, long stepMillis) {
         long deadline = scheduler.millis() + RECOVERY_MILLIS;
         do {
             scheduler.runFor(stepMillis);
         } while (unfinished.get().isPresent() && scheduler.millis() < deadline);
-        history.violation().or(unfinished).ifPresent(RunCheck::fail);
+    }
+
+    /** Runs until nothing is unfinished, and fails if that takes too long. */
+    void await(Supplier<Optional<String>> unfinished) {
+        poll(unfinished, POLL_MILLIS);
+        unfinished.get().ifPresent(RunCheck::fail);
     }
 
     /** In the end all nodes are members with the same retained messages, and every persistent session has its replicas. */

@@ -65,6 +65,9 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--stop-after", paramLabel = "N", description = "Stops after N failed runs.")
     private int maxFailures = Integer.MAX_VALUE;
 
+    @Option(names = "--no-shrink", description = "Reports failures without looking for the faults that they need.")
+    private boolean skipsShrinking;
+
     @Option(names = "--verbose", description = "Prints every fault, command, log line and packet.")
     private boolean isVerbose;
 
@@ -115,7 +118,7 @@ public final class Simulate implements Callable<Integer> {
             result.reached().forEach(line -> reached.merge(line, 1, Integer::sum));
             if (result.failure() != null) {
                 failed++;
-                report(seed + done, kinds, result, !isVerbose && failed <= MAX_SHRUNK);
+                report(seed + done, kinds, result, !isVerbose && !skipsShrinking && failed <= MAX_SHRUNK);
             }
             if ((done + 1) % PROGRESS_RUNS == 0) {
                 System.err.printf("%d of %d runs done, %d failed%n", done + 1, runs, failed);

@@ -33,6 +33,11 @@ public final class Simulation {
     private final Set<Integer> skipped;
     private final boolean stallsAtCommits;
     private final Optional<QuotaCheck> quotas;
+    private final Optional<BacklogWorkload> backlog;
+    private final Set<FaultKind> kinds;
+
+    /** The fault that begins just after the step of the {@link #backlog}. */
+    private final Fault aimed;
 
     /** Faults that begin as soon as a repeated message is acknowledged. */
     private final List<Fault> inAmbush = new ArrayList<>();
@@ -62,7 +67,10 @@ public final class Simulation {
         this.scheduler = cluster.scheduler();
         this.timeline = new Timeline(cluster);
         this.workload = new Workload(cluster, dice.split());
-        this.check = new RunCheck(cluster, workload, timeline);
+        this.kinds = kinds;
+        boolean hasQuotas = cluster.nodes().size() > 1 && !cluster.hasDefaults() && dice.below(5) < 2;
+        this.backlog = hasQuotas ? Optional.empty() : drawBacklog();
+        this.check = new RunCheck(cluster, workload, backlog, timeline);
         timeline.setClients(workload.clients());
         timeline.setOverflows(new QueueOverflows(workload, timeline)::mayHaveDropped);
         List<FaultKind> swarm = Draws.swarm(dice, kinds, cluster.nodes().size());
@@ -70,9 +78,19 @@ public final class Simulation {
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
         new Durability(cluster, workload.clients(), timeline).watch();
         this.faults = Draws.faults(dice, swarm, cluster.nodes().size());
-        this.quotas = cluster.nodes().size() > 1 && dice.oneIn(3)
-                ? Optional.of(new QuotaCheck(cluster, dice.split()))
-                : Optional.empty();
+        this.aimed = faults.stream()
+                .filter(fault -> fault.kind().endsProcess())
+                .findFirst()
+                .orElse(faults.getFirst());
+        this.quotas = hasQuotas ? Optional.of(new QuotaCheck(cluster, dice.split())) : Optional.empty();
+    }
+
+    private Optional<BacklogWorkload> drawBacklog() {
+        return switch (dice.below(5)) {
+            case 0, 1 -> Optional.of(new GroupWorkload(cluster, timeline, dice.split()));
+            case 2, 3 -> Optional.of(new PurgeWorkload(cluster, dice.split()));
+            default -> Optional.empty();
+        };
     }
 
     /** Sends a line for everything that happens to a reader. */
@@ -85,12 +103,16 @@ public final class Simulation {
     public Result run() {
         Throwable failure = null;
         try {
-            cluster.note(cluster.settings().toString());
+            cluster.note(cluster.settings() + (cluster.hasDefaults() ? ", every key unset" : ""));
             timeline.start();
+            if (cluster.nodes().size() > 1 && dice.oneIn(5)) {
+                new Founding(cluster, dice.split()).run(kinds, budget, check);
+            }
             cluster.start();
             workload.connect();
             check.awaitSteadyState();
             LatencyCheck.run(cluster);
+            backlog.ifPresent(each -> each.start(aimed.startMillis()));
             IsolationProbe probe =
                     new IsolationProbe(cluster, timeline, dice.pick(cluster.nodes()), dice.pick(cluster.nodes()));
             probe.start();
@@ -118,6 +140,10 @@ public final class Simulation {
                 check.awaitSteadyState();
                 TransferCheck.run(cluster, dice);
             }
+            if (cluster.hasDefaults()) {
+                check.awaitSteadyState();
+                AbsenceCheck.run(cluster, check, dice);
+            }
         } catch (Scheduler.Failure e) {
             failure = e.getCause();
         } catch (AssertionError e) {
@@ -141,8 +167,14 @@ public final class Simulation {
                         client.onRepeatAcknowledged(() -> List.copyOf(inAmbush).forEach(this::begin)));
         long end = Draws.WORKLOAD_MILLIS;
         for (int i = 0; i < faults.size(); i++) {
+            boolean isAimed = backlog.isPresent() && faults.get(i).equals(aimed);
+            if (isAimed) {
+                scheduleStep(backlog.orElseThrow(), !skipped.contains(i));
+            }
             if (!skipped.contains(i)) {
-                schedule(faults.get(i));
+                if (!isAimed) {
+                    schedule(faults.get(i));
+                }
                 end = Math.max(end, faults.get(i).startMillis() + faults.get(i).durationMillis() + 2 * AMBUSH_MILLIS);
             }
         }
@@ -154,6 +186,20 @@ public final class Simulation {
         });
         scheduler.runFor(end);
         workload.setActive(false);
+        backlog.ifPresent(BacklogWorkload::stop);
+    }
+
+    /** The fault hits the node that has the backlog, while that is likely to work on it. */
+    private void scheduleStep(BacklogWorkload target, boolean hasFault) {
+        int lead = 1 + dice.below(dice.pick(List.of(5, 20, 100, 400)));
+        scheduler.afterMillis(aimed.startMillis() - lead, () -> {
+            SimNode node = target.holder().orElse(cluster.nodes().get(aimed.target()));
+            target.step();
+            prepare(aimed, lead);
+            if (hasFault) {
+                scheduler.afterMillis(lead, () -> endLater(aimed, aimed.beginOn(node, cluster, budget)));
+            }
+        });
     }
 
     private void schedule(Fault fault) {
@@ -182,17 +228,20 @@ public final class Simulation {
 
     private void begin(Fault fault) {
         if (inAmbush.remove(fault)) {
-            Runnable end = fault.begin(cluster, budget);
-            scheduler.afterMillis(fault.durationMillis() - 5, () -> workload.stir(10));
-            scheduler.afterMillis(fault.durationMillis(), () -> {
-                cluster.note("FAULT " + fault.kind() + " ends");
-                end.run();
-                // the other nodes are busy when one returns
-                for (int i = stallsAtCommits ? dice.below(4) : 0; i > 0; i--) {
-                    stall(dice.pick(cluster.nodes()), 1500);
-                }
-            });
+            endLater(fault, fault.begin(cluster, budget));
         }
+    }
+
+    private void endLater(Fault fault, Runnable end) {
+        scheduler.afterMillis(fault.durationMillis() - 5, () -> workload.stir(10));
+        scheduler.afterMillis(fault.durationMillis(), () -> {
+            cluster.note("FAULT " + fault.kind() + " ends");
+            end.run();
+            // the other nodes are busy when one returns
+            for (int i = stallsAtCommits ? dice.below(4) : 0; i > 0; i--) {
+                stall(dice.pick(cluster.nodes()), 1500);
+            }
+        });
     }
 
     /** The nodes learn of a command at different times, their loops later still, and clients act meanwhile. */

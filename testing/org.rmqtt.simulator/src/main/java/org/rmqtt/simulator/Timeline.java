@@ -41,8 +41,6 @@ final class Timeline implements FaultTimeline {
         LOST_PROPOSAL,
         /** Its broker time was not the true time, because its clock had stepped between two processes. */
         WRONG_CLOCK,
-        /** It has dropped and counted a queued message for lack of memory. */
-        MEMORY_DROP,
         /** It has dropped and counted a message because a queue was full. */
         QUEUE_DROP,
         /** It has closed a silent connection. */
@@ -136,7 +134,6 @@ final class Timeline implements FaultTimeline {
     }
 
     private void sampleCounters(SimNode node) {
-        sampleCounter(node, Counter.DROPPED_MEMORY, Event.MEMORY_DROP);
         sampleCounter(node, Counter.DROPPED_QUEUE_FULL, Event.QUEUE_DROP);
         sampleCounter(node, Counter.KEEP_ALIVE_TIMEOUT, Event.KEEP_ALIVE_TIMEOUT);
         sampleCounter(node, Counter.RETAINED_REFUSED_MEMORY, Event.RETAINED_REFUSAL);
@@ -195,13 +192,10 @@ final class Timeline implements FaultTimeline {
         return clients.stream().anyMatch(client -> client.id().equals(subscriber.id()) && client.wasSlow(from, to));
     }
 
+    /** Only a limit that the run has set excuses a drop. A counter or a drop record alone does not. */
     @Override
     public boolean hasReportedDrop(ClientHistory subscriber, int session, ClientHistory.Publication sent) {
-        if (subscriber.persistence() != ClientHistory.Persistence.CLEAN) {
-            return mayHaveOverflowed(subscriber.id(), sent);
-        }
-        ClientHistory.Connection connection = subscriber.firstConnectionOf(session);
-        return has(Event.MEMORY_DROP, connection.node(), sent.sentMillis(), connection.endMillis());
+        return mayHaveOverflowed(subscriber.id(), sent);
     }
 
     @Override

@@ -151,11 +151,14 @@ final class Workload {
         for (int i = dice.oneIn(2) ? 0 : dice.between(2, 3); i > 0; i--) {
             add("member" + i, false).subscribe("$share/g/t/#", QoS.EXACTLY_ONCE);
         }
-        if (dice.oneIn(2)) {
+        if (!cluster.hasDefaults() && !dice.oneIn(3)) {
             addShortQueue(dice.oneIn(3) ? WhenFull.REJECT : WhenFull.DROP_OLDEST);
         }
         if (dice.oneIn(2)) {
-            SimClient slow = add("slow", dice.oneIn(4)).withRetryInterval(Duration.ofMillis(SHORT_RETRY_MILLIS));
+            SimClient slow = add("slow", dice.oneIn(4));
+            if (!cluster.hasDefaults()) {
+                slow.withRetryInterval(Duration.ofMillis(SHORT_RETRY_MILLIS));
+            }
             slow.subscribe("t/#", dice.pick(RELIABLE));
             changePace(slow, false);
         }
@@ -180,8 +183,7 @@ final class Workload {
 
     /** Adds a subscriber whose queue fills up, and may shorten those of the shared group. The other queues have room for everything. */
     private void addShortQueue(WhenFull policy) {
-        cluster.nodes()
-                .forEach(node -> node.onBoot(() -> node.broker().registry().setWhenFull(policy)));
+        cluster.observeBrokers(node -> node.broker().registry().setWhenFull(policy));
         SimClient subscriber = add("bounded", false).withMaxQueued(dice.pick(List.of(2, 10, 50)));
         subscriber.subscribe("t/#", dice.pick(RELIABLE));
         newest().isSleeper = dice.oneIn(2);

@@ -2,6 +2,7 @@ package org.rmqtt.simulator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -45,7 +46,7 @@ final class ZoneSimulation {
         scheduler = cluster.scheduler();
         timeline = new Timeline(cluster);
         workload = new Workload(cluster, dice.split());
-        check = new RunCheck(cluster, workload, timeline);
+        check = new RunCheck(cluster, workload, Optional.empty(), timeline);
         timeline.setClients(workload.clients());
         timeline.setOverflows(new QueueOverflows(workload, timeline)::mayHaveDropped);
         new Durability(cluster, workload.clients(), timeline).watch();

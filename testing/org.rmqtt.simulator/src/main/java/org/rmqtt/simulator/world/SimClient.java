@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
@@ -86,6 +87,7 @@ public final class SimClient {
     private int maxQueued = LONG_QUEUE;
     private int maxInflight = 16;
     private Duration messageExpiry = Duration.ofMinutes(5);
+    private Duration mqtt3SessionExpiry = Duration.ofSeconds(LONG_SESSION_EXPIRY);
     private Duration retryInterval = Duration.ofSeconds(20);
     private Pace pace = Pace.UNLIMITED;
     private long slowFromMillis = NEVER;
@@ -253,6 +255,14 @@ public final class SimClient {
         this.id = id;
         this.isClean = isClean;
         this.latencyMicros = dice.oneIn(3) ? dice.between(5000, 60_000) : dice.between(100, 2000);
+        if (cluster.hasDefaults()) {
+            ConnectionPolicy usual = ConnectionPolicy.DEFAULT;
+            maxQueued = usual.delivery().maxQueueMessages();
+            maxInflight = usual.delivery().maxInflight();
+            retryInterval = usual.delivery().retryInterval();
+            messageExpiry = usual.expiry().message();
+            mqtt3SessionExpiry = usual.expiry().session();
+        }
     }
 
     /** Each connection has a will for the topic {@code will/<id>}, with the text of {@link #willText}. */
@@ -342,8 +352,9 @@ public final class SimClient {
         return this;
     }
 
-    Duration messageExpiry() {
-        return messageExpiry;
+    ConnectionPolicy.Expiry listenerExpiry() {
+        return new ConnectionPolicy.Expiry(
+                mqtt3SessionExpiry, ConnectionPolicy.DEFAULT.expiry().maxSession(), messageExpiry);
     }
 
     /** Whether a workload can fill its queue. */

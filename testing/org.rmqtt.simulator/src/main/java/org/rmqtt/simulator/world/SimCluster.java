@@ -35,6 +35,7 @@ public final class SimCluster {
     private final Set<String> expectedSalvages = new TreeSet<>();
     private Consumer<String> narrator;
     private long connections;
+    private boolean hasDefaults;
     private boolean expectsDamage;
     private boolean expectsWrongClock;
     private boolean expectsLoss;
@@ -96,6 +97,32 @@ public final class SimCluster {
         SimLogging.use(this::onLogLine);
     }
 
+    /** The same with every key unset. Of the settings it takes only what describes the machines. */
+    public static SimCluster withDefaults(long seed, Settings machines) {
+        ClusterSettings usual = ClusterSettings.DEFAULT;
+        Limits limits = new Limits(
+                machines.limits().segmentBytes(),
+                usual.peers().batchSize(),
+                usual.peers().windowFrames(),
+                machines.limits().batchDivisor());
+        SimCluster cluster = new SimCluster(
+                seed,
+                new Settings(
+                        machines.nodes(),
+                        usual.nodeDownTimeout(),
+                        machines.memoryBytes(),
+                        machines.journalBytes(),
+                        usual.replicas().forMembers(machines.nodes()),
+                        limits));
+        cluster.hasDefaults = true;
+        return cluster;
+    }
+
+    /** Whether every key is unset, including those of the listeners. */
+    public boolean hasDefaults() {
+        return hasDefaults;
+    }
+
     private void onLogLine(Level level, String template, Supplier<String> text, Throwable cause) {
         if (level != Level.DEBUG) {
             coverage.onLogLine(template);
@@ -119,9 +146,9 @@ public final class SimCluster {
         }
     }
 
-    /** Sets what runs for each new process, before its broker recovers anything. */
+    /** Adds what runs for each new process, before its broker recovers anything. */
     public void observeBrokers(Consumer<SimNode> observer) {
-        brokerObserver = observer;
+        brokerObserver = brokerObserver.andThen(observer);
     }
 
     void onNewBroker(SimNode node) {

@@ -108,7 +108,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
                                 Duration.ofSeconds(1),
                                 client.retryInterval()),
                         ConnectionPolicy.DEFAULT.limits(),
-                        new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, client.messageExpiry())));
+                        client.listenerExpiry()));
     }
 
     void open(ConnectionGate gate) {

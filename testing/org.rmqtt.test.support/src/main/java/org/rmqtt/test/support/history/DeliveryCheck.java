@@ -62,9 +62,9 @@ final class DeliveryCheck {
         return isExpired(sent, delivery) ? Optional.of("expired") : Optional.empty();
     }
 
-    /** A delivery that has begun is completed, also after the expiry [MQTT5-3.3.2-5]. */
+    /** A QoS 2 delivery that has begun is completed, also after the expiry [MQTT5-3.3.2-5]. QoS 1 is not retransmitted then. */
     private boolean isExpired(Publication sent, Delivery delivery) {
-        return !delivery.dup()
+        return !(delivery.dup() && delivery.message().qos() == 2)
                 && delivery.millis() > sent.lastReadMillis() + sent.lifetimeMillis() + EXPIRY_TOLERANCE_MILLIS
                 && !timeline.hadWrongClock(sent.sentMillis(), delivery.millis());
     }
