@@ -101,6 +101,14 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void anExpiredQoS1MessageIsNotRetransmitted() {
+        Message message = new Message(Kind.ORDINARY, "t", "q1", 2, 1);
+        publish(message, 5000);
+
+        assertThat(findings(early(message), late(message, 1, true))).containsExactly("expired");
+    }
+
+    @Test
     void qos2IsExactlyOnceAcrossConnections() {
         publish(A, NEVER);
 
