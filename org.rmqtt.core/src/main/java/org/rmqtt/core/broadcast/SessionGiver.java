@@ -239,7 +239,8 @@ final class SessionGiver {
                                             .passOn(
                                                     entry.message(),
                                                     entry.share().filter(),
-                                                    session);
+                                                    session,
+                                                    null);
                                 } else if (DirectTopics.is(entry.message().topic())) {
                                     delivery.route(entry.message());
                                 }

@@ -214,6 +214,11 @@ public final class Broker implements AutoCloseable {
         keeper = new JournalBinding(
                 env, List.of(keptClients, inboxes, keptRetained, new PersistentDelayed(env, delayed)), passage);
 
+        registry.handovers()
+                .start(
+                        contexts,
+                        passage,
+                        () -> !closed && !isShuttingDown() && !keeper.isRecovering() && cluster.isSettled());
         cluster.stateMachine().measureSnapshotsIn(keeper.storeSize());
         memory.state().measureWith(stateMeter);
         limits.findWithdrawalWith(cluster::isWithdrawn);

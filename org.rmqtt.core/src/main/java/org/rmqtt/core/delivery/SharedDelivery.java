@@ -8,6 +8,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.limits.capacity.Resource;
@@ -247,27 +248,58 @@ public final class SharedDelivery {
     /**
      * Gives a message to another member of the shared group by which it came to a session that has ended [MQTT5-4.8.2].
      *
+     * @param ended null if that session was not on this node
+     * @param waiting settled when the member has committed the message; null if nobody waits for that
      * @return false if the group has nobody else
      */
-    public boolean passOn(Message message, TopicFilter filter, LocalClient ended) {
+    public boolean passOn(Message message, TopicFilter filter, LocalClient ended, Ticket waiting) {
         SharedGroup group = group(message, filter);
-        SharedGroup.Member member = group == null ? null : pick(message, group);
-        if (member != null && member.local() != null && member.local().client() == ended) {
-            member = group.otherThan(ended);
-        }
+        SharedGroup.Member picked = group == null ? null : pick(message, group);
+        SharedGroup.Member member =
+                picked != null && picked.local() != null && picked.local().client() == ended
+                        ? group.otherThan(ended)
+                        : picked;
         if (member == null) {
             return false;
         }
         // the member may have had many later messages of the publisher, and its duplicate filter would take this for an
         // old one
-        hand(
-                message.qos() == QoS.EXACTLY_ONCE
-                        ? message.withNumber(MessageNumbers.inOwnRow(message.number()))
-                        : message,
-                member,
-                null,
-                0);
+        Message passed = message.qos() == QoS.EXACTLY_ONCE
+                ? message.withNumber(MessageNumbers.inOwnRow(message.number()))
+                : message;
+        if (waiting == null) {
+            hand(passed, member, null, 0);
+        } else {
+            delivery.persistence().aside(passed, waiting::add, waiting::settle, () -> hand(passed, member, waiting, 0));
+        }
         return true;
+    }
+
+    /** The same for a message whose publisher has not been acknowledged, and now waits for the other member. */
+    public boolean passOnFor(PendingMessage publisher, Message message, TopicFilter filter, LocalClient ended) {
+        Ticket ticket = Ticket.relayed();
+        ticket.add();
+        ticket.whenDone(() -> publisher.done(delivery.persistence().journal()));
+        boolean isPassedOn = passOn(message, filter, ended, ticket);
+        ticket.settle();
+        return isPassedOn;
+    }
+
+    /**
+     * The same for a message that is being routed, and has found its member gone.
+     *
+     * @param done told in a later task whether the group had another member
+     */
+    public void passOnLater(Message message, TopicFilter filter, LocalClient ended, Consumer<Boolean> done) {
+        PendingMessage publisher = delivery.persistence().pending(message);
+        if (publisher != null) {
+            publisher.add();
+        }
+        delivery.loop()
+                .execute(() -> done.accept(
+                        publisher == null
+                                ? passOn(message, filter, ended, null)
+                                : passOnFor(publisher, message, filter, ended)));
     }
 
     // ---- full members

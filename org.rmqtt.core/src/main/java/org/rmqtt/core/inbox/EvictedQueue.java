@@ -340,16 +340,6 @@ public final class EvictedQueue {
         return true;
     }
 
-    /** The session is about to end: its absent messages are still backfilled, until {@link #endDrain}. */
-    public void beginDrain() {
-        inbox.log().beginDrain();
-    }
-
-    /** All messages of the session that has ended are read. */
-    public void endDrain() {
-        inbox.log().endDrain();
-    }
-
     /** Drops the oldest messages. */
     public void drop(int count) {
         for (int i = 0; i < count; i++) {

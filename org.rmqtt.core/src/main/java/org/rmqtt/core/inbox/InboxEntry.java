@@ -187,6 +187,18 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
         }
     }
 
+    /** Whether a publisher still waits for the entry. */
+    public boolean isAwaited() {
+        return pending != null;
+    }
+
+    /** Makes the caller responsible for the publisher that waits for the entry; null if none does. */
+    public PendingMessage takePublisher() {
+        PendingMessage publisher = pending;
+        pending = null;
+        return publisher;
+    }
+
     private void releasePublisher() {
         PendingMessage before = pending;
         pending = null;

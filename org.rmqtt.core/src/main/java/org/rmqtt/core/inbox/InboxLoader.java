@@ -12,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -165,6 +166,11 @@ public final class InboxLoader {
 
     private long filterNumber(long messageNumber, String share, boolean isOnce) {
         return isOnce || isFailover ? MessageNumbers.of(messageNumber, share) : 0;
+    }
+
+    /** Whether any entry has come by a shared subscription. */
+    public boolean hasShares() {
+        return IntStream.range(0, index.size()).anyMatch(index::isBySharedSubscription);
     }
 
     private void skip(long number, Exception cause) {

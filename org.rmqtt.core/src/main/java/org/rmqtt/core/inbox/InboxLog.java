@@ -12,6 +12,7 @@ public final class InboxLog implements LoopJournal.Syncable {
     private enum State {
         OPEN,
         ENDED,
+        HANDED_OVER,
         SURRENDERED
     }
 
@@ -33,10 +34,7 @@ public final class InboxLog implements LoopJournal.Syncable {
     /** Null on a single node. */
     private Followers followers;
 
-    /** Whether the queue of the session is read to its end, although the session is ending. */
-    private boolean isDraining;
-
-    /** What backfills for that once the log is closed; otherwise null. */
+    /** What backfills the entries of a log that is handed over; otherwise null. */
     private Followers drainSource;
 
     private long lastNumber;
@@ -102,8 +100,9 @@ public final class InboxLog implements LoopJournal.Syncable {
         return state == State.OPEN;
     }
 
+    /** Whether the records belong to a replica or a hand-over now. */
     boolean isSurrendered() {
-        return state == State.SURRENDERED;
+        return state == State.SURRENDERED || state == State.HANDED_OVER;
     }
 
     /** The record number up to which the last checkpoint covers the entries; 0 if there is none. */
@@ -155,7 +154,11 @@ public final class InboxLog implements LoopJournal.Syncable {
 
     /** Drops an absent entry that no node has. */
     public void dropAbsent(long number) {
-        drop(number);
+        if (isHandedOver()) {
+            records.remove(number);
+        } else {
+            drop(number);
+        }
     }
 
     /** Sets the other replicas; null for none. */
@@ -269,37 +272,31 @@ public final class InboxLog implements LoopJournal.Syncable {
 
     /** The session has ended. Records that are only in the journal are dropped by the queue, which may read them first. */
     void end() {
-        if (!isOpen()) {
-            return;
-        }
-        if (isDraining) {
-            // without a journal, the backfilled entries are in memory
-            records.disown();
-            drainSource = followers;
-            followers = null;
-        } else {
+        if (isOpen()) {
             records.clearLoaded();
+            close(State.ENDED);
         }
-        close(State.ENDED);
+    }
+
+    /** The session has ended, but other members of shared groups get its entries. The records stay, and so does their backfill. */
+    public EndedInbox handOver() {
+        assert isOpen();
+        records.evictAll();
+        drainSource = followers;
+        followers = null;
+        close(State.HANDED_OVER);
         if (drainSource != null) {
             drainSource.drain();
         }
+        return new EndedInbox(records, journal, this);
     }
 
-    /** Whether the queue of a session that has ended is still being read. */
-    public boolean isDraining() {
-        return isDraining;
-    }
-
-    void beginDrain() {
-        isDraining = true;
+    /** Whether {@link #handOver} has ended the log. */
+    public boolean isHandedOver() {
+        return state == State.HANDED_OVER;
     }
 
     void endDrain() {
-        isDraining = false;
-        if (state == State.ENDED) {
-            records.clearLoaded();
-        }
         Followers source = drainSource;
         drainSource = null;
         if (source != null) {

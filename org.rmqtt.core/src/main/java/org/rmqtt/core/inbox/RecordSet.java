@@ -113,6 +113,11 @@ public final class RecordSet {
                 : dropped.stream().mapToLong(Long::longValue).toArray();
     }
 
+    /** The id of the cluster's inbox that owns the set; 0 if none does. */
+    public long inbox() {
+        return owner == null ? 0 : owner.inbox();
+    }
+
     /** How many records there are. */
     public int size() {
         return table.size();
@@ -452,7 +457,7 @@ public final class RecordSet {
 
             rename();
             // session numbers mean something else in another journal; the session assigns its new one
-            owner = owner != null && owner.session() != 0 ? null : owner;
+            owner = owner != null && owner.inbox() == 0 ? null : owner;
             table.forEach(this::forgetLocation);
             table.forEachLoaded(record -> table.replace(write(record.number(), record.content())));
             if (owner != null) {

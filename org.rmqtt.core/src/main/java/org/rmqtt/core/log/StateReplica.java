@@ -66,6 +66,7 @@ public final class StateReplica implements StateMachine, StateLog {
     private volatile long committedNanos;
     private volatile BrokerState state = new BrokerState(NOBODY);
     private StateObserver observer = NOBODY;
+    private StateObserver replayObserver = NOBODY;
     private Watcher watcher;
     private volatile CommandLog log;
     private volatile Runnable beforeEntry = () -> {};
@@ -155,9 +156,15 @@ public final class StateReplica implements StateMachine, StateLog {
         state.observe(newObserver);
     }
 
-    /** Reports to nobody any more; call it inside {@link #with}. */
+    /** Reports to no read model any more; call it inside {@link #with}. */
     public void observeNothing() {
-        observe(NOBODY, null);
+        observe(replayObserver, null);
+    }
+
+    /** Sets who is told of the commands that no read model follows; before the first one. */
+    public void observeReplay(StateObserver newObserver) {
+        replayObserver = newObserver;
+        observeNothing();
     }
 
     // ---- the log calls

@@ -2,9 +2,11 @@ package org.rmqtt.core.recovery;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.rmqtt.core.inbox.Owner;
 import org.rmqtt.core.inbox.RecordKind;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.session.DropCause;
+import org.rmqtt.core.session.GroupHandovers;
 
 /**
  * The sessions of a journal that recovery does not continue, from the recovery of the clients to that of the inboxes, which know only
@@ -30,6 +32,13 @@ public final class EndedSessions {
 
     void add(long session, String clientId, DropCause cause) {
         sessions.put(session, new Ended(clientId, cause));
+    }
+
+    /** The records of a session have messages for other members of shared groups. */
+    void handOver(Owner owner, RecordSet records, GroupHandovers handovers) {
+        Ended unknown = new Ended(GroupHandovers.UNKNOWN_CLIENT, DropCause.SESSION_ENDED);
+        Ended ended = owner.isEnded() ? unknown : sessions.getOrDefault(owner.session(), unknown);
+        handovers.restore(owner, records, ended.clientId, ended.cause);
     }
 
     /** The records of a session are about to be deleted. */

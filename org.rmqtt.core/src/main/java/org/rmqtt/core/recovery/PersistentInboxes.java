@@ -25,6 +25,7 @@ import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.SessionNumbers;
+import org.rmqtt.core.session.DropCause;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.Shelves;
@@ -137,7 +138,12 @@ public final class PersistentInboxes implements PersistentPart {
         Queue<CompletableFuture<Void>> reads = new ArrayDeque<>();
         for (InboxScan.Recovered found : scan.finish()) {
             Session session = sessions.get(found.owner().session());
-            if (found.owner().inbox() != 0) {
+            if (found.owner().isEnded()
+                    || (found.owner().inbox() == 0
+                            && session == null
+                            && found.loader().hasShares())) {
+                ended.handOver(found.owner(), found.records(), registry.handovers());
+            } else if (found.owner().inbox() != 0) {
                 replicas.restore(found.owner().inbox(), found.records());
             } else if (session == null) {
                 ended.dropping(found.owner().session(), found.records());
@@ -178,7 +184,9 @@ public final class PersistentInboxes implements PersistentPart {
     }
 
     private void restore(Session session, InboxScan.Recovered found) {
-        if (session.isEnded() || session.inbox().isPersistent()) {
+        if (session.isEnded() && found.loader().hasShares()) {
+            registry.handovers().restore(found.owner(), found.records(), session.clientId(), DropCause.SESSION_ENDED);
+        } else if (session.isEnded() || session.inbox().isPersistent()) {
             found.records().clear();
         } else {
             session.restore(InboxLog.committed(found.records(), journalOf(session.loop())), found.loader());

@@ -579,7 +579,7 @@ final class ClientQueue implements Iterable<Queued> {
      * Forgets all messages.
      *
      * @param isAsked whether somebody wants those that only the journal has
-     * @param unread gets them if so, or if others may get them; they are still kept
+     * @param unread gets them if so; they are still kept
      * @param done called afterwards
      */
     void end(boolean isAsked, Consumer<Queued> unread, Runnable done) {
@@ -591,14 +591,6 @@ final class ClientQueue implements Iterable<Queued> {
             return;
         }
         left.late.clear();
-        if (left.shelf.hasShares()) {
-            left.shelf.beginDrain();
-            readAll(left, unread, () -> {
-                left.shelf.endDrain();
-                done.run();
-            });
-            return;
-        }
         if (isAsked && isJournalThere()) {
             readAll(left, unread, done);
             return;
@@ -618,18 +610,8 @@ final class ClientQueue implements Iterable<Queued> {
         }
     }
 
-    /** How many messages of a queue that has ended are read next. Only those for other members are worth waiting for a backfill. */
-    private static int nextCount(Far left, Runnable whenMore) {
-        if (left.reading != null) {
-            return left.reading.count;
-        }
-        return left.shelf.hasShares()
-                ? left.shelf.readable(left.portion.count(), whenMore)
-                : Math.min(left.portion.count(), left.shelf.size());
-    }
-
     private void readAll(Far left, Consumer<Queued> unread, Runnable done) {
-        int count = nextCount(left, () -> readAll(left, unread, done));
+        int count = left.reading == null ? Math.min(left.portion.count(), left.shelf.size()) : left.reading.count;
         Consumer<List<InboxEntry>> taker = entries -> {
             if (entries.size() < count) {
                 outbound.session()
@@ -645,7 +627,7 @@ final class ClientQueue implements Iterable<Queued> {
             left.reading = null;
         } else if (left.shelf.isEmpty()) {
             done.run();
-        } else if (count > 0) {
+        } else {
             left.shelf.read(count, isJournalThere() ? journal().node().current() : null, taker);
         }
     }

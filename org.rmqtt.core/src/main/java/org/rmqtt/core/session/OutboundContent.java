@@ -3,12 +3,18 @@ package org.rmqtt.core.session;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.inbox.EndedInbox;
+import org.rmqtt.core.inbox.EvictedQueue;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
+import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecoveredContent;
 import org.rmqtt.wire.KeptOwedProto;
 
@@ -232,23 +238,102 @@ record OutboundContent(Outbound outbound) {
         outbound.detach();
         outbound.release();
         Set<Long> numbers = missed == null ? Set.of() : unacknowledged();
+        Runnable finished = () -> {
+            if (missed != null) {
+                missed.accept(numbers);
+            }
+            done.run();
+        };
+        Consumer<Message> unread = message -> {
+            if (missed != null) {
+                numbers.add(message.number());
+            }
+        };
+        if (hasStoredShares()) {
+            handOver(new EndDrops(session(), unread, finished));
+            return;
+        }
         SharedCopies.passOn(session(), window().inOrder(), queue());
         settleAll();
         queue().end(
                         missed != null || session().context().clientEvents().wantsDropped(),
                         evicted -> {
-                            SharedCopies.passOn(session(), List.of(), List.of(evicted));
-                            if (missed != null && evicted.share() == null) {
-                                numbers.add(evicted.message().number());
-                            }
+                            session().context().clientEvents().droppedByEnd(session(), List.of(evicted.message()));
+                            unread.accept(evicted.message());
                             evicted.settle();
                         },
-                        () -> {
-                            if (missed != null) {
-                                missed.accept(numbers);
-                            }
-                            done.run();
-                        });
+                        finished);
+    }
+
+    /** Whether the inbox has messages that other members may get, and for which no publisher waits any more. */
+    private boolean hasStoredShares() {
+        InboxLog log = session().inbox().log();
+        if (log == null || !log.isOpen()) {
+            return false;
+        }
+        EvictedQueue evicted = queue().evicted();
+        boolean hasAny =
+                (queue().hasUnread() && evicted.hasShares()) || window().anyMatch(OutboundContent::staysStored);
+        for (Iterator<Queued> rest = queue().iterator(); !hasAny && rest.hasNext(); ) {
+            hasAny = staysStored(rest.next());
+        }
+        return hasAny;
+    }
+
+    private static boolean staysStored(Inflight sent) {
+        return SharedCopies.mayPassOn(sent) && sent.stored != null && !sent.stored.isAwaited();
+    }
+
+    private static boolean staysStored(Queued queued) {
+        return queued.share() != null
+                && queued.stored() != null
+                && !queued.stored().isAwaited();
+    }
+
+    /** Leaves those messages and the evicted ones to a {@link GroupHandover}, and disposes of the others at once. */
+    private void handOver(GroupHandover.Drops drops) {
+        List<Inflight> otherSent = new ArrayList<>();
+        for (Inflight sent : window().inOrder()) {
+            if (staysStored(sent)) {
+                sent.stored.write();
+                sent.stored = null;
+                SharedCopies.settled(session(), sent.share);
+            } else {
+                otherSent.add(sent);
+            }
+        }
+        List<Queued> otherQueued = new ArrayList<>();
+        for (Queued queued : queue()) {
+            if (staysStored(queued)) {
+                queued.stored().write();
+                SharedCopies.settled(session(), queued.share());
+            } else {
+                otherQueued.add(queued);
+            }
+        }
+        SharedCopies.passOn(session(), otherSent, otherQueued);
+        window().inOrder().forEach(inflight()::remove);
+        otherQueued.forEach(Queued::settle);
+        outbound.dropPendingRetained();
+        queue().letGo();
+        session().context().services().registry().handovers().begin(session(), drops);
+    }
+
+    /** Counts what a hand-over drops for the session that has ended. */
+    private record EndDrops(Session session, Consumer<Message> unread, Runnable done) implements GroupHandover.Drops {
+        @Override
+        public void dropped(List<EndedInbox.Entry> entries, int unreadable) {
+            entries.stream().filter(entry -> entry.share().isEmpty()).forEach(entry -> unread.accept(entry.message()));
+            List<Message> messages =
+                    entries.stream().map(EndedInbox.Entry::message).toList();
+            session.context().clientEvents().droppedByEnd(session, messages);
+            session.context().clientEvents().droppedUnread(session, DropReason.STORAGE_FAILURE, unreadable);
+        }
+
+        @Override
+        public void finished() {
+            done.run();
+        }
     }
 
     /** The numbers of the queued and in-flight messages in memory, without those of shared subscriptions. */

@@ -475,7 +475,7 @@ public final class Session extends MergingRecipient implements LocalClient {
             // the sender lets the message follow a surrendered session; any other was picked before everybody knew of
             // its end
             if (residence.state() != Residence.SURRENDERED || share.kept() != 0) {
-                context.loop().execute(() -> SharedCopies.passOn(this, message, message.qos(), share));
+                SharedCopies.passOnLate(this, message, share);
             }
         } else if (!isNew(message, share, false)) {
             SharedCopies.settled(this, share);
@@ -520,7 +520,9 @@ public final class Session extends MergingRecipient implements LocalClient {
         boolean isUnsubscribed = share == null
                 && residence.mayLackSubscriptions()
                 && !context.delivery().isRouted(message.topic(), this);
-        if (!isEnded() && !isUnsubscribed && isNew(message, share, true)) {
+        if (share != null && residence.state() == Residence.ENDED) {
+            SharedCopies.passOnLate(this, message, share);
+        } else if (!isEnded() && !isUnsubscribed && isNew(message, share, true)) {
             outbound.accept(message, qos, retain, ids, null, share);
         }
     }

@@ -19,6 +19,7 @@ public final class SessionRegistry {
     private final ConcurrentMap<Tenant, TenantUsage> tenants = new ConcurrentHashMap<>();
     private final LongAdder identityBytes = new LongAdder();
     private final DropHistory drops = new DropHistory();
+    private final GroupHandovers handovers = new GroupHandovers();
     private volatile boolean storesQos0 = true;
     private volatile long maxQueueBytes;
     private volatile WhenFull whenFull = WhenFull.DROP_OLDEST;
@@ -161,5 +162,10 @@ public final class SessionRegistry {
 
     boolean storesQos0() {
         return storesQos0;
+    }
+
+    /** The inboxes that have outlived their sessions. */
+    public GroupHandovers handovers() {
+        return handovers;
     }
 }

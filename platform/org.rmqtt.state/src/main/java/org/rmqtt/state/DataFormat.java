@@ -18,7 +18,7 @@ public enum DataFormat {
     SNAPSHOTS(BrokerState.FIRST_LEVEL, "e139f0c1", "snapshot.proto"),
     CLUSTER_IDENTITY(BrokerState.FIRST_LEVEL),
     RAFT_REQUESTS(BrokerState.FIRST_LEVEL),
-    NODE_PORT(BrokerState.FIRST_LEVEL, "9e5b7ec2", "wire/peer.proto"),
+    NODE_PORT(BrokerState.FIRST_LEVEL, "69b2e96b", "wire/peer.proto"),
     OPERATOR_QUERIES(BrokerState.FIRST_LEVEL),
     BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "2fe62573", "broadcast.proto"),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL),

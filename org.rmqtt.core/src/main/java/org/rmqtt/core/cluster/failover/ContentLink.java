@@ -99,11 +99,18 @@ final class ContentLink {
         hub.lanes(loop).sendContents(node, item(clientId, place, request), applied -> arrived.run());
     }
 
-    /** Tells a node, once that has applied the end of a session at an index, to drop the replica that it has retained. */
-    void release(SessionLoop loop, long node, String clientId, InboxPlace place, long index) {
-        ItemProto item = item(
-                clientId, place, BackfillProto.newBuilder().setRelease(true).build());
-        hub.lanes(loop).sendContents(node, item.toBuilder().setIndex(index).build(), applied -> {});
+    /** Tells a node, once that has applied a log index, what has become of the inbox of a session that has ended. */
+    void reportHandover(SessionLoop loop, long node, long inbox, BackfillProto report, long index) {
+        ContentsProto.Builder contents =
+                ContentsProto.newBuilder().setInbox(inbox).setBackfill(report);
+        hub.lanes(loop)
+                .sendContents(
+                        node,
+                        ItemProto.newBuilder()
+                                .setIndex(index)
+                                .setContents(contents)
+                                .build(),
+                        applied -> {});
     }
 
     /** The reply replaces a queued one, whose request has timed out. */

@@ -47,7 +47,7 @@ public final class InboxMover implements StateObserver {
     /** The tasks that wait for the routing table to change. */
     private final List<Runnable> deferred = new ArrayList<>();
 
-    private long appliedIndex;
+    private long commandIndex;
 
     /** {@code homes} chooses the loop of a session that arrives without a connection. */
     public InboxMover(ReplicaManager replicas, SessionRegistry registry, Function<String, LoopContext> homes) {
@@ -133,8 +133,8 @@ public final class InboxMover implements StateObserver {
     public void removed(ClientRecord client, Removal why) {
         InboxPlace place = client.inbox();
         if (place != null) {
-            if (why != Removal.NODE_LEFT && why != Removal.LOST) {
-                retainForPrimary(client, place);
+            if (leavesInbox(why)) {
+                retainForHandover(client, place, why);
             }
             replicas.store().removed(client);
             replicas.placement().removed(client, why);
@@ -157,26 +157,47 @@ public final class InboxMover implements StateObserver {
         session.loop().execute(() -> session.end(ReasonCode.UNSPECIFIED_ERROR, reason, DropCause.STORAGE_FAILURE));
     }
 
-    private void retainForPrimary(ClientRecord client, InboxPlace last) {
-        if (!EndedInboxes.mayLackEntries(last, client.owner().id())) {
-            return;
+    /** Other members of shared groups may get entries of the inbox. */
+    private void retainForHandover(ClientRecord client, InboxPlace last, Removal why) {
+        replicas.ended().onRemoved(client, last, why, commandIndex);
+        if (client.owner().id() == ownNode) {
+            Session session = registry.get(client.clientId());
+            deferred.add(() -> replicas.ended().onRemovedHere(session, last));
         }
-        Session session = registry.get(client.clientId());
-        if (client.owner().id() != ownNode) {
-            replicas.ended().retain(last);
-        } else if (session != null) {
-            deferred.add(() -> replicas.ended().releaseWhenDrained(session, last, appliedIndex));
-        }
+    }
+
+    private static boolean leavesInbox(Removal why) {
+        return why != Removal.NODE_LEFT && why != Removal.LOST;
+    }
+
+    /** Notes the sessions that end while this node is not a member. */
+    static StateObserver replayObserver(EndedInboxes ended) {
+        return new StateObserver() {
+            @Override
+            public void removed(ClientRecord client, Removal why) {
+                InboxPlace last = client.inbox();
+                if (last != null && leavesInbox(why)) {
+                    ended.onReplayed(client, last, why);
+                }
+            }
+        };
+    }
+
+    @Override
+    public void begin(long index) {
+        commandIndex = index;
     }
 
     @Override
     public void nodeUp(NodeRef node) {
         incarnationChanged(node.id());
+        deferred.add(() -> replicas.ended().onNodeUp(node.id()));
     }
 
     @Override
     public void nodeGone(NodeRef node, Gone how) {
         incarnationChanged(node.id());
+        replicas.ended().onNodeGone(node.id());
     }
 
     private void incarnationChanged(long node) {
@@ -190,7 +211,6 @@ public final class InboxMover implements StateObserver {
         return new StateObserver() {
             @Override
             public void end(long index) {
-                appliedIndex = index;
                 runDeferred();
                 replicas.scheduler().commandApplied();
             }

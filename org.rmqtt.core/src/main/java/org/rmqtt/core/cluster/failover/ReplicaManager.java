@@ -74,7 +74,9 @@ public final class ReplicaManager {
         store = new ReplicaStore(ownNode, journal, state::client, hub::isStateRewound, thread);
         stored = new ReplicaJournal(env, store, freeMemory, this::requestResend);
         link = new ContentLink(ownNode, hub, store, this::place, recoveries::get);
-        ended = new EndedInboxes(ownNode, store, link, thread);
+        ended = new EndedInboxes(ownNode, store, link, hub, services.registry().handovers(), thread);
+        services.registry().handovers().setReplicas(ended);
+        state.observeReplay(InboxMover.replayObserver(ended));
         scheduler = new PlacementScheduler(services, state, hub, journal, store, this::policy, thread);
         replicators = new LoopReplicator[loops.size()];
         TransferRate rate = new TransferRate(

@@ -60,6 +60,10 @@ public record ReplicationHandler(
         InboxPlace place = backfillPlace(contents);
         if (backfill.getRelease()) {
             replicas.ended().release(contents.getInbox());
+        } else if (backfill.getHandsOver()) {
+            replicas.ended().onReport(fromNode, contents.getInbox(), backfill.getPassedUpTo());
+        } else if (backfill.getResigns()) {
+            replicas.ended().onResigned(fromNode, contents.getInbox());
         } else if (backfill.getIsReply()) {
             LoopReplicator requester = replicas.replicator(backfill.getLoop());
             requester
@@ -83,17 +87,25 @@ public record ReplicationHandler(
         return last == null ? replicas.place(request.getClientId()) : last;
     }
 
+    /** Whether the persistent session that a client had at a log index is gone. */
+    private boolean hasEnded(String clientId, long index) {
+        InboxPlace place = replicas.place(clientId);
+        return !hub.isStateRewound() && (place == null || place.id() > index);
+    }
+
     /** Delivers a rerouted message to the session that this node had at a log index. */
     public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
         // if the client has moved again, the sender learns that before it counts the message as accepted
         delivery.persistence().track(message);
         Session session = registry.get(follow.getClientId());
-        if (session != null && session.takes(index)) {
-            QueuedProto entry = follow.getEntry();
+        QueuedProto entry = follow.getEntry();
+        Share share = QueuedMessages.share(entry);
+        if (share != null && hasEnded(follow.getClientId(), index)) {
+            delivery.shared().passOnLater(message, share.filter(), null, isPassedOn -> {});
+        } else if (session != null && session.takes(index)) {
             QoS qos = QueuedMessages.qos(entry);
             boolean retain = QueuedMessages.retain(entry);
             int[] ids = QueuedMessages.ids(entry.getSubscriptionIdsList());
-            Share share = QueuedMessages.share(entry);
             delivery.after(session.loop(), message, () -> session.deliverFollowing(message, qos, retain, ids, share));
         }
     }

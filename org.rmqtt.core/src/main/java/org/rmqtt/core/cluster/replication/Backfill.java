@@ -152,7 +152,7 @@ final class Backfill {
         state = State.IDLE;
         if (replicas.isDraining() && replicator.env().nanoTime() - progressNanos > DRAIN_TIMEOUT_NANOS) {
             LOG.warn(
-                    "Dropping the backlog of the ended session {} instead of passing it on: nodes {} have not supplied it",
+                    "Gave up fetching the backlog of the ended session {}: nodes {} have not supplied it, and have to pass it on themselves",
                     replicas.clientId(),
                     replicas.place().holders());
             replicas.end();

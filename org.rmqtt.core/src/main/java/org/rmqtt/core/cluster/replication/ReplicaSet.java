@@ -434,6 +434,11 @@ public final class ReplicaSet implements Followers {
         }
     }
 
+    /** Whether the session has ended, and left entries for other members of shared groups. */
+    public boolean isHandedOver() {
+        return log.isHandedOver();
+    }
+
     /** Runs an action when the session has ended, and needs no entries of other nodes any more. */
     public void whenEnded(Runnable action) {
         whenEnded = action;
@@ -445,10 +450,6 @@ public final class ReplicaSet implements Followers {
     @Override
     public void end() {
         close(State.ENDED);
-        if (backfill != null && log.isDraining()) {
-            // the queue reads on, without what is still absent
-            backfill.advanced();
-        }
         Runnable action = whenEnded;
         whenEnded = null;
         if (action != null) {

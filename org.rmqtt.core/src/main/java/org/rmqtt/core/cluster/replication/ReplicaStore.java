@@ -425,7 +425,7 @@ public final class ReplicaStore {
         forget(client.inbox().id());
     }
 
-    /** A session is about to be {@link #removed}, but its primary may still fetch entries. */
+    /** A session is about to be {@link #removed}, but its entries may still be needed for its shared groups. */
     public void retain(InboxPlace last) {
         retained.put(last.id(), last);
     }
@@ -433,6 +433,39 @@ public final class ReplicaStore {
     /** The last place of an inbox that is retained; otherwise null. */
     public InboxPlace retained(long inbox) {
         return retained.get(inbox);
+    }
+
+    /** Whether the replica of an inbox has entries, or is about to get those of a session. */
+    public boolean mayHaveEntries(long inbox) {
+        boolean[] result = new boolean[1];
+        places.computeIfPresent(inbox, (id, place) -> {
+            result[0] = place.surrender != null
+                    || (place.held != null
+                            && (place.held.records.next(RecordKind.ENTRY, 1) != RecordSet.NONE
+                                    || lacksEntries(place.held.records)));
+            return place;
+        });
+        return result[0];
+    }
+
+    /** Persists that the session of a replica has ended, so that the next process does not drop it as outdated. */
+    public void markRetained(Owner ended) {
+        access(ended.inbox(), held -> {
+            held.records.assign(ended);
+            return true;
+        });
+    }
+
+    /** Takes the replica of a session that has ended out of the store; null if there is none. */
+    public RecordSet takeRetained(long inbox) {
+        RecordSet[] records = new RecordSet[1];
+        retained.remove(inbox);
+        places.computeIfPresent(inbox, (id, place) -> {
+            records[0] = place.held == null ? null : place.held.records;
+            place.held = null;
+            return clear(place);
+        });
+        return records[0];
     }
 
     /** Drops the replica of an inbox if it is retained. */

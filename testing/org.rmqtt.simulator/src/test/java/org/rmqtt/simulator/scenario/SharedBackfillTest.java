@@ -123,7 +123,7 @@ class SharedBackfillTest extends ClusterScenario {
     }
 
     @Test
-    void theDonorsDropTheBacklogIfThePrimaryFailsToReleaseIt() {
+    void theDonorsDropTheBacklogIfThePrimaryAndTheOtherMemberFail() {
         moveBacklog(4);
         otherMember();
 
