@@ -371,6 +371,10 @@ public final class Outbound {
             InboxEntry kept,
             int queuePosition) {
         if (isWithheld(message)) {
+            if (share != null && kept != null && qos != QoS.AT_MOST_ONCE) {
+                passOnWithheld(kept);
+                return false;
+            }
             if (share != null || !isUnreadable(message)) {
                 SharedCopies.withheld(session, message, qos, share);
             } else {
@@ -409,6 +413,18 @@ public final class Outbound {
             SharedCopies.settled(session, share);
         }
         return true;
+    }
+
+    /** The entry stays until another member has it, and so does the note that withholds it after a restart. */
+    private void passOnWithheld(InboxEntry entry) {
+        Runnable release = revoked == null ? () -> {} : revoked.hold();
+        SharedCopies.withheld(session, entry, () -> {
+            release.run();
+            settle(entry);
+            if (!session.isEnded()) {
+                drain();
+            }
+        });
     }
 
     private void settle(InboxEntry entry) {

@@ -36,6 +36,9 @@ final class Revoked {
 
     private boolean isEnding;
 
+    /** How many withheld entries are still stored, because they are on their way to other members of their groups. */
+    private int passing;
+
     Revoked(Session session) {
         this.session = session;
     }
@@ -104,7 +107,13 @@ final class Revoked {
 
     /** Whether no further message can come by these subscriptions, and {@link #end} is not in progress. */
     boolean mayEnd() {
-        return routed.isEmpty() && !isEnding;
+        return routed.isEmpty() && !isEnding && passing == 0;
+    }
+
+    /** Defers the end until the returned action has run. */
+    Runnable hold() {
+        passing++;
+        return () -> passing--;
     }
 
     /** The session has no withheld message left. The notes stay until no restart or failover can bring one back. */

@@ -8,6 +8,7 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.SharedDelivery;
+import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.routing.Share;
@@ -27,6 +28,20 @@ final class SharedCopies {
             session.loop()
                     .schedule(() -> passOn(session, message, qos, share, null), WITHHELD_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** The same for a stored message. {@code done} runs when its entry may be dropped, because another member has committed it. */
+    static void withheld(Session session, InboxEntry entry, Runnable done) {
+        Runnable passOn = () -> {
+            Ticket ticket = new Ticket();
+            ticket.add();
+            ticket.whenDone(() -> session.loop().execute(done));
+            SharedDelivery groups = session.context().delivery().shared();
+            Share share = entry.share();
+            passedOn(session, entry.message(), share, groups.passOn(entry.message(), share.filter(), session, ticket));
+            ticket.settle();
+        };
+        session.loop().schedule(passOn, WITHHELD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** A session is done with a message, by whatever subscription it came. */

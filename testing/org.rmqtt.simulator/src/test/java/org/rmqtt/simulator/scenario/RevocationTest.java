@@ -58,6 +58,30 @@ class RevocationTest extends AccessScenario {
         assertThat(BrokerAccess.hasNotes(broker(otherNode), "bob")).isFalse();
     }
 
+    @Test
+    void theJobsOfARevokedMemberSurviveACrashOnTheirWayToAnotherOne() {
+        start(Topology.SINGLE);
+        SimClient bob = client("bob", "bob", false).withLatency(100);
+        connect(bob, 1);
+        subscribe(bob, "$share/g/wages/#", QoS.AT_LEAST_ONCE);
+        bob.disconnect();
+        publish(clean("sender", 1), "wages/all", "wage");
+        SimClient ada = client("ada", "ada", false);
+        connect(ada, 1);
+        subscribe(ada, "$share/g/wages/#", QoS.AT_LEAST_ONCE);
+        ada.disconnect();
+        deny("bob", "wages/");
+        connect(bob, 1);
+        cluster.scheduler().runFor(80);
+
+        restartFirstNode();
+
+        connect(bob, 1);
+        connect(ada, 1);
+        expect(ada, "wage");
+        assertThat(bob.received()).isEmpty();
+    }
+
     private void watchWills() {
         watcher = persistent("watcher", otherNode);
         subscribe(watcher, "will/#", QoS.EXACTLY_ONCE);
