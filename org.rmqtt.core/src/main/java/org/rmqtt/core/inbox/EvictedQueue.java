@@ -195,7 +195,7 @@ public final class EvictedQueue {
     private List<InboxEntry> load(NumberQueue removed, List<RecordRef> wanted, List<StoredRecord> found) {
         loading = null;
         InboxLog log = inbox.log();
-        if (log.isSurrendered()) {
+        if (log.isSurrendered() || log.isHandedOver()) {
             return List.of();
         }
         List<InboxEntry> entries = new ArrayList<>(found.size());

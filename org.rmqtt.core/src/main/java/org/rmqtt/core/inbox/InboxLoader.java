@@ -12,7 +12,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
-import java.util.stream.IntStream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -170,7 +169,12 @@ public final class InboxLoader {
 
     /** Whether any entry has come by a shared subscription. */
     public boolean hasShares() {
-        return IntStream.range(0, index.size()).anyMatch(index::isBySharedSubscription);
+        for (int i = 0; i < index.size(); i++) {
+            if (index.isBySharedSubscription(i)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void skip(long number, Exception cause) {

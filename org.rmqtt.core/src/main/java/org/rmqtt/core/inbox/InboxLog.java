@@ -100,9 +100,8 @@ public final class InboxLog implements LoopJournal.Syncable {
         return state == State.OPEN;
     }
 
-    /** Whether the records belong to a replica or a hand-over now. */
     boolean isSurrendered() {
-        return state == State.SURRENDERED || state == State.HANDED_OVER;
+        return state == State.SURRENDERED;
     }
 
     /** The record number up to which the last checkpoint covers the entries; 0 if there is none. */
@@ -183,7 +182,7 @@ public final class InboxLog implements LoopJournal.Syncable {
 
     /** Removes a record; 0 stands for none. */
     void drop(long number) {
-        if (number != 0 && !isSurrendered() && records.remove(number) && isOpen()) {
+        if (number != 0 && !isSurrendered() && !isHandedOver() && records.remove(number) && isOpen()) {
             changed(number);
         }
     }
