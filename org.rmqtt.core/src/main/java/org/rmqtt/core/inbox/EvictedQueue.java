@@ -193,9 +193,13 @@ public final class EvictedQueue {
     }
 
     private List<InboxEntry> load(NumberQueue removed, List<RecordRef> wanted, List<StoredRecord> found) {
+        if (inbox.log().isHandedOver()) {
+            // the hand-over reads these records itself, and may have dropped them
+            return List.of();
+        }
         loading = null;
         InboxLog log = inbox.log();
-        if (log.isSurrendered() || log.isHandedOver()) {
+        if (log.isSurrendered()) {
             return List.of();
         }
         List<InboxEntry> entries = new ArrayList<>(found.size());
