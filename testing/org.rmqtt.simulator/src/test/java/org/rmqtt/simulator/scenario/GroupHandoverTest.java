@@ -69,7 +69,7 @@ class GroupHandoverTest extends ClusterScenario {
         SimClient publisher = clean("publisher", 1);
         for (int i = 0; i < JOBS; i++) {
             jobs.add("job" + i + ".");
-            publisher.publish(new SimClient.Published("t", jobs.get(i), qos, false, 4000));
+            publisher.publish(new SimClient.Published("t", jobs.get(i), qos, false, 3000));
         }
         until("the jobs are acknowledged", publisher::isQuiet);
         publisher.disconnect();
