@@ -211,6 +211,10 @@ public final class EvictedQueue {
     }
 
     private List<InboxEntry> load(NumberQueue removed, List<RecordRef> wanted, List<StoredRecord> found) {
+        if (inbox.log().isHandedOver()) {
+            // the hand-over reads these records itself, and may have dropped them
+            return List.of();
+        }
         loading = null;
         InboxLog log = inbox.log();
         if (log.isSurrendered() || isReadCancelled) {
@@ -356,16 +360,6 @@ public final class EvictedQueue {
                 wanted.stream().map(records::get).filter(Objects::nonNull).toList(),
                 found -> inbox.journal().loop().execute(() -> taker.accept(new Page(wanted, found))));
         return true;
-    }
-
-    /** The session is about to end: its absent messages are still backfilled, until {@link #endDrain}. */
-    public void beginDrain() {
-        inbox.log().beginDrain();
-    }
-
-    /** All messages of the session that has ended are read. */
-    public void endDrain() {
-        inbox.log().endDrain();
     }
 
     /** Drops the oldest messages. */

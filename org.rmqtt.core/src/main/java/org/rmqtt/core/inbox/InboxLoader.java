@@ -210,6 +210,16 @@ public final class InboxLoader {
         return isOnce || isFailover ? MessageNumbers.of(messageNumber, share) : 0;
     }
 
+    /** Whether any entry has come by a shared subscription. */
+    public boolean hasShares() {
+        for (int i = 0; i < index.size(); i++) {
+            if (index.isBySharedSubscription(i)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void skip(long number, Exception cause) {
         LOG.error("Lost record {} of an inbox, which cannot be parsed: {}", number, cause.getMessage());
         unreadable.add(number);
