@@ -147,7 +147,7 @@ public final class LinkedWrites {
             } else {
                 refusal = quota == null ? limits.refusalOf(copy, old, true) : quota;
                 if (refusal == null) {
-            table.put(copy, old, stamp.write());
+                    table.put(copy, old, stamp.write());
                 }
             }
             newestCopyMillis = Math.max(newestCopyMillis, copy.createdMillis());

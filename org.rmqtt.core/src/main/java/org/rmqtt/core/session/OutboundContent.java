@@ -1,6 +1,5 @@
 package org.rmqtt.core.session;
 
-import org.rmqtt.api.backlog.MessageStore;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -8,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
