@@ -177,7 +177,7 @@ class ImportToolTest {
                 .isEqualTo(1);
         assertThat(directory.resolve("out/plugins/rmqtt-bridge-egress-mqtt.toml"))
                 .content()
-                .contains("tcp://[::1]:1883", "password = \"\\\"hunter2\\\" #\\\\\"", "[\"# in\"]");
+                .contains("tcp://[::1]:1883", "password = \"\\\"hunter2\\\" #\\\\\"", "[\"# in 0\"]");
         assertThat(output.toString(UTF_8))
                 .contains(":4: bridge_identity: no equivalent")
                 .doesNotContain("hunter2");
