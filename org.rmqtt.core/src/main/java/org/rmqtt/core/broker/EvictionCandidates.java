@@ -58,7 +58,7 @@ final class EvictionCandidates {
         long recordBytes = Math.max(1, (usage.used() - localBytes) / Math.max(1, records));
         return EvictionPlan.of(
                 usage,
-                hasOtherLargeOwner(),
+                hasOtherLargeOwner() || hasOtherLargeReplica(replicas, recordBytes),
                 () -> clients().filter(isEligible).map(client -> candidate(client, replicas, recordBytes)));
     }
 
@@ -76,6 +76,17 @@ final class EvictionCandidates {
         return store == Store.JOURNAL
                 ? new Candidate(clientId, client.timeMillis(), replicas.getOrDefault(place.id(), 0) * recordBytes, true)
                 : new Candidate(clientId, client.timeMillis(), broker.routing().weightOf(client), false);
+    }
+
+    /** The marker of a full queue reveals one with few but large records. */
+    private boolean hasOtherLargeReplica(Map<Long, Integer> replicas, long recordBytes) {
+        return !replicas.isEmpty()
+                && clients().filter(isEligible.negate()).anyMatch(client -> {
+                    InboxPlace place = client.inbox();
+                    int records = place == null ? 0 : replicas.getOrDefault(place.id(), 0);
+                    return usage.isLarge(records * recordBytes)
+                            || (records > 0 && broker.routing().full().contains(client.clientId()));
+                });
     }
 
     /** A large session that cannot be evicted, or a large publisher of retained or delayed messages. */

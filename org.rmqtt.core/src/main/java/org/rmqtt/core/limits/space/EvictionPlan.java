@@ -34,7 +34,7 @@ public final class EvictionPlan {
     /**
      * A session that has been offline for long enough.
      *
-     * @param isEstimated whether it is a follower's replica, whose size only its primary knows. That node acts first
+     * @param isEstimated whether it is a follower's replica, whose size only its primary knows. That node acts first, and this one from 90 %
      */
     public record Candidate(String clientId, long offlineSinceMillis, long bytes, boolean isEstimated) {}
 
@@ -51,7 +51,9 @@ public final class EvictionPlan {
         boolean isLate = usage.isAbove(LATE_PERCENT);
         Supplier<Stream<Candidate>> due = () -> candidates
                 .get()
-                .filter(each -> isLate || (!each.isEstimated && (!hasOtherLargeOwner || usage.isLarge(each.bytes))));
+                .filter(each -> isLate
+                        || ((!each.isEstimated || usage.isInReserve())
+                                && (!hasOtherLargeOwner || usage.isLarge(each.bytes))));
         double total = due.get().mapToDouble(Candidate::bytes).sum();
         if (total < (double) usage.limit() / MIN_GAIN_PARTS) {
             return List.of();
