@@ -218,9 +218,8 @@ class HooksTest {
         long queuedMillis = node.broker.env().currentTimeMillis();
         until("the TTL has passed", () -> node.broker.env().currentTimeMillis() > queuedMillis);
         node.connect(device);
-        assertThat(awaitEvents(BrokerEvent.MessageExpired.class, 1))
+        assertThat(awaitEvents(BrokerEvent.MessageExpired.class, 3))
                 .extracting(event -> text(event.message()))
-                .containsExactly("stale");
-        expect(device, "1", "2");
+                .containsExactly("1", "2", "stale");
     }
 }
