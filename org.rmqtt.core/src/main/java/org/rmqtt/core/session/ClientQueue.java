@@ -248,15 +248,11 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** A message exceeds the session's share, and no QoS 0 message is left to drop; returns whether it is queued all the same. */
     private boolean overflow(Queued entry) {
-        MemoryOverflow overflow = MemoryOverflow.of(outbound.session());
-        if (!entry.isBestEffort() && overflow == MemoryOverflow.DROP_OLDEST && last().makeRoomFor(entry)) {
-            return true;
-        }
         if (outbound.redirect(entry)) {
             return false;
         }
         if (!entry.isBestEffort()
-                && overflow == MemoryOverflow.REJECT
+                && MemoryOverflow.of(outbound.session()) == MemoryOverflow.REJECT
                 && outbound.memory().fits(entry.message())) {
             return true;
         }

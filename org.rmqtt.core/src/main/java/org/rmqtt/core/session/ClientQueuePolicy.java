@@ -47,12 +47,6 @@ final class ClientQueuePolicy implements QueuePolicy {
     }
 
     @Override
-    public boolean isLimited() {
-        QueueCapacity capacity = session.outbound().capacity();
-        return capacity.maxMessages() < Integer.MAX_VALUE || capacity.maxBytes() > 0;
-    }
-
-    @Override
     public double usage() {
         // QoS 0 messages block no publisher
         int messages = session.outbound().queue().acknowledgedSize();

@@ -153,7 +153,7 @@ public final class EarlierMessages {
 
     /** Without a journal, only the newest messages that fill half of the session's share; more would disconnect a clean session each time. */
     private List<Message> affordable(List<Message> found) {
-        if (session.inbox().mayEvict() || MemoryOverflow.of(session) == MemoryOverflow.DROP_OLDEST) {
+        if (session.inbox().mayEvict()) {
             return found;
         }
         long bytes = session.context().delivery().memory().budget().free() / 4;

@@ -112,11 +112,6 @@ public final class FeedQueue implements QueuePolicy {
     }
 
     @Override
-    public boolean isLimited() {
-        return outbound.maxQueued() < Integer.MAX_VALUE || maxBytes < Long.MAX_VALUE;
-    }
-
-    @Override
     public boolean hasClientLimits() {
         return false;
     }

@@ -1,12 +1,12 @@
 package org.rmqtt.core.session;
 
-import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.state.ClientRecord;
 
-/** What a session does when its QoS 1 and 2 messages exceed its share of the memory, and no journal can store them. */
+/**
+ * What a session does when its QoS 1 and 2 messages exceed its share of the memory, and no journal can store them. A limit of its queue
+ * changes nothing, because it allows drops only at that limit.
+ */
 enum MemoryOverflow {
-    /** The operator has set a limit at which the queue drops its oldest messages. */
-    DROP_OLDEST,
     /** A clean session holds back no publisher, and its client must notice the gap. */
     DISCONNECT,
     /** A persistent session or a feed rejects publishers from half of its share on, and queues what is in flight by then. */
@@ -14,10 +14,6 @@ enum MemoryOverflow {
 
     /** On the session's loop. */
     static MemoryOverflow of(Session session) {
-        QueuePolicy policy = session.outbound().queuePolicy();
-        if (policy.isLimited() && policy.whenFull() != WhenFull.REJECT) {
-            return DROP_OLDEST;
-        }
         return outlivesConnection(session) ? REJECT : DISCONNECT;
     }
 

@@ -24,9 +24,6 @@ sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
     @Nullable
     WhenFull whenFull();
 
-    /** Whether the operator has limited the length or the size of the queue. */
-    boolean isLimited();
-
     /** The backlog in relation to its nearest limit, apart from memory. It is 0 only if no queued message can block a publisher. */
     double usage();
 

@@ -188,21 +188,6 @@ final class WaitingLine implements Iterable<Queued> {
         scanned = 0;
     }
 
-    /**
-     * As long as there is not enough memory, older messages of up to twice the weight go, QoS 0 first: a session with more than its
-     * part comes down to it without losing everything at once.
-     */
-    boolean makeRoomFor(Queued entry) {
-        long weight = LoopMemory.weigh(entry.message());
-        long freed = 0;
-        while (freed < 2 * weight && !isEmpty() && !outbound.memory().admits(entry.message())) {
-            Queued victim = qos0Count > 0 ? takeQos0() : take();
-            freed += LoopMemory.weigh(victim.message());
-            outbound.dropForMemory(victim);
-        }
-        return freed >= weight || outbound.memory().admits(entry.message());
-    }
-
     /** Puts others in the places of all messages; they hold the same. */
     void replaceAll(UnaryOperator<Queued> operator) {
         for (int i = 0; i < span; i++) {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
@@ -205,9 +204,7 @@ final class Workload {
     }
 
     private SimClient add(String id, boolean isClean) {
-        // any count, however high, also allows drops for lack of memory
-        SimClient client = new SimClient(cluster, id, isClean)
-                .withMaxQueued(ConnectionPolicy.DEFAULT.delivery().maxQueueMessages());
+        SimClient client = new SimClient(cluster, id, isClean);
         if (dice.oneIn(2)) {
             client.withMqtt5(dice.pick(List.of(4, 16, 65_535)));
         }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.Publish;
@@ -16,10 +17,12 @@ import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
 
-/** A session without a limit exceeds its share of the memory, which is about 80 messages. */
+/** A session without a limit, or far below it, exceeds its share of the memory, which is about 80 messages. */
 class UnlimitedQueueTest extends ClusterScenario {
     private static final int MESSAGES = 300;
     private static final int PAYLOAD_BYTES = 10_000;
+
+    private int maxQueued = Integer.MAX_VALUE;
 
     private void start(int nodes, boolean hasStorage) {
         create(1, new SimCluster.Settings(nodes, Duration.ofSeconds(5), 2 << 20, 256 << 20));
@@ -31,7 +34,7 @@ class UnlimitedQueueTest extends ClusterScenario {
 
     private SimClient reader(boolean isClean) {
         SimClient reader =
-                new SimClient(cluster, "reader", isClean).withMqtt5(4).withMaxQueued(Integer.MAX_VALUE);
+                new SimClient(cluster, "reader", isClean).withMqtt5(4).withMaxQueued(maxQueued);
         connect(reader, 1);
         subscribe(reader, "t", QoS.AT_LEAST_ONCE);
         return reader;
@@ -75,8 +78,9 @@ class UnlimitedQueueTest extends ClusterScenario {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void oneWithoutAJournalRejectsPublishersUntilItHasDrained(int nodes) {
+    @CsvSource({"1, 2147483647", "3, 2147483647", "1, 100000"})
+    void oneWithoutAJournalRejectsPublishersUntilItHasDrained(int nodes, int limit) {
+        maxQueued = limit;
         start(nodes, false);
         SimClient reader = offlineReader();
         SimClient publisher = publisher();
@@ -123,8 +127,10 @@ class UnlimitedQueueTest extends ClusterScenario {
                 .containsExactly(texts(MESSAGES - received.size() + 2, MESSAGES));
     }
 
-    @Test
-    void aSlowCleanSessionIsDisconnectedBeforeItHasAGap() {
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.MAX_VALUE, 100_000})
+    void aSlowCleanSessionIsDisconnectedBeforeItHasAGap(int limit) {
+        maxQueued = limit;
         start(1, true);
         SimClient reader = reader(true);
         List<Publish> unacknowledged = new ArrayList<>();
