@@ -3,7 +3,9 @@ package org.rmqtt.core.inbox;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
@@ -29,6 +31,9 @@ public final class EndedInbox {
 
     /** Null unless the session has ended in this process, whose backfill may still fetch absent entries. */
     private final @Nullable InboxLog log;
+
+    /** Null unless the session has ended before a purge was finished. Its entries are dropped without being read. */
+    private @Nullable Purge purge;
 
     /** Whether the QoS 2 entries that the client may have received are gone. */
     private boolean isSentSettled;
@@ -63,13 +68,51 @@ public final class EndedInbox {
         this.portion = new Portion(journal.node().env());
         if (log != null) {
             // the session has settled what was in flight
-            dropBoundaries();
+            List<StoredRecord> boundaries = records.first(RecordKind.BOUNDARY, Integer.MAX_VALUE).stream()
+                    .filter(record -> record.content() != null)
+                    .map(StoredRecord::of)
+                    .toList();
+            findPurge(boundaries);
+            dropBoundaries(boundaries);
         }
     }
 
-    private void dropBoundaries() {
-        records.first(RecordKind.BOUNDARY, Integer.MAX_VALUE).forEach(record -> records.remove(record.number()));
+    private void findPurge(List<StoredRecord> boundaries) {
+        purge = Purge.lastOf(boundaries.stream().map(EndedInbox::protoOf).toList());
+    }
+
+    /** The record of a purge stays for the next process. */
+    private void dropBoundaries(List<StoredRecord> known) {
+        Set<Long> purges = known.stream()
+                .filter(record -> Purge.isPurge(protoOf(record).getCheckpoint()))
+                .map(StoredRecord::number)
+                .collect(Collectors.toSet());
+        for (RecordRef record : records.first(RecordKind.BOUNDARY, Integer.MAX_VALUE)) {
+            if (!purges.contains(record.number())) {
+                records.remove(record.number());
+            }
+        }
         isSentSettled = true;
+    }
+
+    /** As {@link RecordSet#next}, without purged entries. */
+    private long next(RecordKind kind, long from) {
+        long number = records.next(kind, from);
+        while (purge != null && purge.covers(number)) {
+            number = records.next(kind, purge.nextRemaining(number));
+        }
+        return number;
+    }
+
+    /** The oldest entries that are not purged, up to the first absent one. */
+    private List<RecordRef> head(int max) {
+        long absent = next(RecordKind.ABSENT, 1);
+        List<RecordRef> head = new ArrayList<>();
+        long number = next(RecordKind.ENTRY, 1);
+        for (; number < absent && head.size() < max; number = next(RecordKind.ENTRY, number + 1)) {
+            head.add(records.get(number));
+        }
+        return head;
     }
 
     /** Whether no entry is left. */
@@ -98,12 +141,9 @@ public final class EndedInbox {
         if (!isSentSettled) {
             return read(records.first(RecordKind.BOUNDARY, Integer.MAX_VALUE), found -> settleSent(found, taker));
         }
-        long absent = records.next(RecordKind.ABSENT, 1);
-        List<RecordRef> wanted = records.first(RecordKind.ENTRY, portion.count()).stream()
-                .filter(record -> record.number() < absent)
-                .toList();
+        List<RecordRef> wanted = head(portion.count());
         if (wanted.isEmpty()) {
-            return skipAbsent(absent, taker);
+            return skipAbsent(next(RecordKind.ABSENT, 1), taker);
         }
         return read(wanted, found -> {
             portion.learn(
@@ -123,13 +163,13 @@ public final class EndedInbox {
         return true;
     }
 
-    /** Without a backfill, absent entries are left to the replicas that have them. */
+    /** Without a backfill, absent entries are left to the replicas that have them. If there is no first one, all entries are purged. */
     private boolean skipAbsent(long first, Consumer<Batch> taker) {
-        if (log != null && log.awaitBackfill(() -> {})) {
+        if (first != RecordSet.NONE && log != null && log.awaitBackfill(() -> {})) {
             return false;
         }
         firstGap = Math.min(firstGap, first);
-        long upTo = records.next(RecordKind.ENTRY, first) - 1;
+        long upTo = first == RecordSet.NONE ? records.lastNumber() : next(RecordKind.ENTRY, first) - 1;
         journal.loop().execute(() -> taker.accept(new Batch(List.of(), upTo, 0)));
         return true;
     }
@@ -141,13 +181,11 @@ public final class EndedInbox {
                 .filter(KeptProto::hasSent)
                 .map(KeptProto::getSent)
                 .reduce(KeptSentProto.getDefaultInstance(), (older, newer) -> newer);
-        long absent = records.next(RecordKind.ABSENT, 1);
-        List<RecordRef> head = records.first(RecordKind.ENTRY, Math.max(sent.getWindow(), sent.getCount())).stream()
-                .filter(record -> record.number() < absent)
-                .toList();
+        findPurge(boundaries);
+        List<RecordRef> head = head(Math.max(sent.getWindow(), sent.getCount()));
         Batch none = new Batch(List.of(), 0, 0);
         boolean isReading = read(head, found -> {
-            dropBoundaries();
+            dropBoundaries(boundaries);
             for (StoredRecord record : found) {
                 KeptEntryProto entry = protoOf(record).getEntry();
                 if (!entry.getShare().isEmpty()

@@ -27,6 +27,12 @@ final class EntryIndex {
     /** The filter numbers of the entries before this one have been removed. */
     private int filterNumbersFrom;
 
+    private boolean hasShares;
+
+    boolean hasShares() {
+        return hasShares;
+    }
+
     int size() {
         return records.size();
     }
@@ -70,6 +76,7 @@ final class EntryIndex {
         if (filterNumbers != null) {
             filterNumbers.add(filterNumber);
         }
+        hasShares |= (flags & SHARED_SUBSCRIPTION) != 0;
         records.add(record);
         orders.add(order);
         packetIdsAndFlags.add(((long) packetId << FLAG_BITS) | flags);

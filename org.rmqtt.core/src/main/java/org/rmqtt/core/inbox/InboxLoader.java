@@ -212,12 +212,7 @@ public final class InboxLoader {
 
     /** Whether any entry has come by a shared subscription. */
     public boolean hasShares() {
-        for (int i = 0; i < index.size(); i++) {
-            if (index.isBySharedSubscription(i)) {
-                return true;
-            }
-        }
-        return false;
+        return index.hasShares();
     }
 
     private void skip(long number, Exception cause) {

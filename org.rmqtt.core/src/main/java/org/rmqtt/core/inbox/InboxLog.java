@@ -281,6 +281,8 @@ public final class InboxLog implements LoopJournal.Syncable {
     /** The session has ended, but other members of shared groups get its entries. The records stay, and so does their backfill. */
     public EndedInbox handOver() {
         assert isOpen();
+        // first, because it reads records that are in memory
+        EndedInbox ended = new EndedInbox(records, journal, this);
         records.evictAll();
         drainSource = followers;
         followers = null;
@@ -288,7 +290,7 @@ public final class InboxLog implements LoopJournal.Syncable {
         if (drainSource != null) {
             drainSource.drain();
         }
-        return new EndedInbox(records, journal, this);
+        return ended;
     }
 
     /** Whether {@link #handOver} has ended the log. */

@@ -2,7 +2,8 @@ package org.rmqtt.core.inbox;
 
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptProto;
@@ -17,11 +18,11 @@ final class Purge {
     private static final int RECORDS_PER_TURN = 4096;
 
     private final long upTo;
-    private final Set<Long> unpurged;
+    private final NavigableSet<Long> unpurged;
 
     Purge(long upTo, Collection<Long> unpurged) {
         this.upTo = upTo;
-        this.unpurged = Set.copyOf(unpurged);
+        this.unpurged = new TreeSet<>(unpurged);
     }
 
     /** The last purge among some records; null if there is none. */
@@ -46,7 +47,7 @@ final class Purge {
         return RawRecord.of(KeptProto.newBuilder()
                 .setCheckpoint(KeptCheckpointProto.newBuilder()
                         .setPurgedUpTo(upTo)
-                        .addAllUnpurged(unpurged.stream().sorted().toList())));
+                        .addAllUnpurged(unpurged)));
     }
 
     /** Whether the entry with a record number is deleted. */
@@ -54,12 +55,22 @@ final class Purge {
         return number <= upTo && !unpurged.contains(number);
     }
 
+    /** The lowest number from this one on that is not deleted. */
+    long nextRemaining(long number) {
+        Long next = unpurged.ceiling(number);
+        return Math.max(number, next == null ? upTo + 1 : Math.min(next, upTo + 1));
+    }
+
     /** The entries of a listing that are not deleted. */
     NumberRuns remaining(NumberRuns listed) {
         NumberRuns rest = new NumberRuns();
-        listed.forEach(number -> {
-            if (!covers(number)) {
-                rest.add(number);
+        listed.forEachRun((first, end) -> {
+            long next = nextRemaining(first);
+            for (; next <= upTo && next < end; next = nextRemaining(next + 1)) {
+                rest.add(next);
+            }
+            if (next < end) {
+                rest.add(next, (int) (end - next));
             }
         });
         return rest;
@@ -68,7 +79,7 @@ final class Purge {
     /**
      * Drops the entries in later turns of the loop, and then the record of this purge.
      *
-     * @param done runs afterwards, unless another node has become the primary
+     * @param done runs afterwards, unless another node has become the primary, or an {@link EndedInbox} has taken over
      */
     void start(Inbox inbox, long record, Runnable done) {
         dropLater(inbox, 1, () -> {
@@ -83,7 +94,7 @@ final class Purge {
 
     private void drop(Inbox inbox, long from, Runnable done) {
         InboxLog log = inbox.log();
-        if (log.isSurrendered()) {
+        if (log.isSurrendered() || log.isHandedOver()) {
             return;
         }
         long number = from;
