@@ -253,15 +253,24 @@ public final class SharedDelivery {
      * @return false if the group has nobody else
      */
     public boolean passOn(Message message, TopicFilter filter, LocalClient ended, Ticket waiting) {
+        SharedGroup.Member member = successor(message, filter, ended);
+        if (member != null) {
+            passOn(message, member, waiting);
+        }
+        return member != null;
+    }
+
+    /** Picks the member for such a message; null if the group has nobody else. */
+    public SharedGroup.Member successor(Message message, TopicFilter filter, LocalClient ended) {
         SharedGroup group = group(message, filter);
         SharedGroup.Member picked = group == null ? null : pick(message, group);
-        SharedGroup.Member member =
-                picked != null && picked.local() != null && picked.local().client() == ended
-                        ? group.otherThan(ended)
-                        : picked;
-        if (member == null) {
-            return false;
-        }
+        return picked != null && picked.local() != null && picked.local().client() == ended
+                ? group.otherThan(ended)
+                : picked;
+    }
+
+    /** Gives it to that member. */
+    public void passOn(Message message, SharedGroup.Member member, Ticket waiting) {
         // the member may have had many later messages of the publisher, and its duplicate filter would take this for an
         // old one
         Message passed = message.qos() == QoS.EXACTLY_ONCE
@@ -272,7 +281,6 @@ public final class SharedDelivery {
         } else {
             delivery.persistence().aside(passed, waiting::add, waiting::settle, () -> hand(passed, member, waiting, 0));
         }
-        return true;
     }
 
     /** The same for a message whose publisher has not been acknowledged, and now waits for the other member. */

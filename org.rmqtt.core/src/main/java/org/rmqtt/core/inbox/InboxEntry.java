@@ -291,6 +291,14 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
         releasePublisher();
     }
 
+    /** Another member of its group has the message, so a hand-over that has begun meanwhile must not find it either. */
+    public void passedOn() {
+        settle();
+        if (record != 0 && inbox.log().isHandedOver()) {
+            inbox.log().records().remove(record);
+        }
+    }
+
     /** Leaves the message to the journal, and returns the number of its record; 0 if it is not durable there. */
     long evict() {
         boolean isDurable = state == State.COMMITTED || state == State.RECOVERED;

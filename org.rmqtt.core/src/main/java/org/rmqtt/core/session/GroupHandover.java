@@ -1,16 +1,20 @@
 package org.rmqtt.core.session;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.inbox.EndedInbox;
 import org.rmqtt.core.inbox.Owner;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.log.LogSwitch;
+import org.rmqtt.core.routing.SharedGroup;
 
 /**
  * Passes the stored messages of a session that has ended on to the other members of its shared groups, one batch at a time. An entry is
@@ -161,7 +165,10 @@ public final class GroupHandover {
             return;
         }
         isBusy = true;
-        if (inbox.dropUpTo(passedUpTo)) {
+        if (ended != null && !ended.outbound().passing().isEmpty()) {
+            // the session is still passing these on, and removes their records
+            retryLater();
+        } else if (inbox.dropUpTo(passedUpTo)) {
             loop().afterInput(this::resume);
         } else if (inbox.isEmpty()) {
             finish();
@@ -215,8 +222,8 @@ public final class GroupHandover {
                 commit(upTo);
             }
             handovers.passage().leave();
+            retryMillis = isWhole || upTo >= batch.entries().getFirst().number() ? RETRY_MILLIS : retryMillis;
             if (isWhole) {
-                retryMillis = RETRY_MILLIS;
                 loop().afterInput(this::resume);
             } else {
                 retryLater();
@@ -225,23 +232,45 @@ public final class GroupHandover {
         ticket.settle();
     }
 
-    /** Returns the last record that is dealt with. It stops at an entry whose group may get a member again. */
+    /** Returns the last record that is dealt with. It stops at an entry whose group may get a member again, or whose member must drain first. */
     private long route(EndedInbox.Batch batch, Ticket ticket, List<EndedInbox.Entry> dropped) {
-        context.delivery().catchUp();
+        LoopDelivery delivery = context.delivery();
+        delivery.catchUp();
+        Set<SessionLoop> loops = new LinkedHashSet<>();
+        long upTo = batch.upTo();
         for (EndedInbox.Entry entry : batch.entries()) {
             TopicFilter group = entry.share().isEmpty()
                     ? null
                     : TopicFilter.parse(entry.share()).orElse(null);
-            if (group == null) {
+            SharedGroup.Member member = group == null ? null : delivery.shared().successor(entry.message(), group, ended);
+            if (member == null ? group != null && awaitsRejoin() : isClean(member) && member.isFull(context.env())) {
+                upTo = entry.number() - 1;
+                break;
+            }
+            if (member == null) {
                 dropped.add(entry);
-            } else if (!context.delivery().shared().passOn(entry.message(), group, ended, ticket)) {
-                if (context.services().env().nanoTime() - rejoinDeadlineNanos < 0) {
-                    return entry.number() - 1;
-                }
-                dropped.add(entry);
+                continue;
+            }
+            delivery.shared().passOn(entry.message(), member, ticket);
+            if (isClean(member) && member.local() != null) {
+                loops.add(member.local().client().loop());
             }
         }
-        return batch.upTo();
+        // a clean member commits nothing, but must have seen this batch to say whether it is full
+        for (SessionLoop other : loops) {
+            ticket.add();
+            delivery.after(other, () -> loop().execute(ticket::settle));
+        }
+        return upTo;
+    }
+
+    private boolean awaitsRejoin() {
+        return context.env().nanoTime() - rejoinDeadlineNanos < 0;
+    }
+
+    /** Such a member would be disconnected if its queue outgrew its share of the memory. */
+    private static boolean isClean(SharedGroup.Member member) {
+        return member.client().expirySeconds() == 0;
     }
 
     private void commit(long upTo) {

@@ -381,6 +381,13 @@ public final class InflightMessages {
             charge(inflight);
             return;
         }
+        InboxEntry entry = inflight.stored;
+        if (isWithheld && entry != null && SharedCopies.mayPassOn(inflight)) {
+            inflight.stored = null;
+            remove(inflight);
+            outbound.passOnWithheld(entry);
+            return;
+        }
         remove(inflight);
         if (inflight.qos == QoS.EXACTLY_ONCE && session().kind().isSiteLink()) {
             // the other side may have it, and would take the next message with this identifier for a repeat

@@ -2,6 +2,7 @@ package org.rmqtt.core.session;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
+import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.kind.SessionKind;
 import org.rmqtt.core.limits.budget.WorkAccount;
 import org.rmqtt.core.metrics.Counter;
@@ -59,6 +61,9 @@ public final class Outbound {
     private HeldMessages held;
 
     private Revoked revoked;
+
+    /** The entries that stay in the inbox until another member of their group has committed them; null if there are none. */
+    private Set<InboxEntry> passing;
 
     /** The topics that the client may receive; null for all. It stays while the client is offline. */
     private Predicate<String> readable;
@@ -420,15 +425,49 @@ public final class Outbound {
     }
 
     /** The entry stays until another member has it, and so does the note that withholds it after a restart. */
-    private void passOnWithheld(InboxEntry entry) {
+    void passOnWithheld(InboxEntry entry) {
         Runnable release = revoked == null ? () -> {} : revoked.hold();
+        Runnable drop = keepUntilPassedOn(entry);
         SharedCopies.withheld(session, entry, () -> {
             release.run();
-            settle(entry);
+            drop.run();
+        });
+    }
+
+    /** An entry is being redirected. Returns what to run when the other member has committed it. */
+    Runnable redirecting(InboxEntry entry) {
+        PendingMessage publisher = entry.takePublisher();
+        if (publisher == null) {
+            Runnable drop = keepUntilPassedOn(entry);
+            return () -> session.loop().execute(drop);
+        }
+        // its publisher waits for the other member instead
+        settle(entry);
+        return () -> publisher.done(session.context().delivery().persistence().journal());
+    }
+
+    private Runnable keepUntilPassedOn(InboxEntry entry) {
+        passing = passing == null ? new LinkedHashSet<>() : passing;
+        passing.add(entry);
+        return () -> {
+            passing.remove(entry);
+            passing = passing.isEmpty() ? null : passing;
+            inflight.entriesDropped(1);
+            entry.passedOn();
             if (!session.isEnded()) {
                 drain();
             }
-        });
+        };
+    }
+
+    /** The stored entries that are on their way to other members of their groups. */
+    Set<InboxEntry> passing() {
+        return passing == null ? Set.of() : passing;
+    }
+
+    /** Recovery takes the oldest entries for in flight, so no QoS 2 message is sent while older ones are being passed on. */
+    private boolean awaitsPassing(InboxEntry entry) {
+        return passing != null && !isWithheld(entry.message());
     }
 
     private void settle(InboxEntry entry) {
@@ -466,11 +505,7 @@ public final class Outbound {
 
     /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */
     boolean redirect(Queued entry) {
-        if (!capacity.redirect(entry)) {
-            return false;
-        }
-        settle(entry.stored());
-        return true;
+        return capacity.redirect(entry);
     }
 
     private boolean skipsQos0() {
@@ -571,7 +606,7 @@ public final class Outbound {
                 || kept.packetId() == 0
                 || inflight.window().makePlace(kept.packetId())
                         && (kept.qos() != QoS.EXACTLY_ONCE
-                                || inflight.isReleased(kept.packetId()) && inflight.mayStartQos2())
+                                || !awaitsPassing(kept) && inflight.isReleased(kept.packetId()) && inflight.mayStartQos2())
                         && kept.maySend(this::drain);
     }
 
@@ -655,6 +690,7 @@ public final class Outbound {
         if (next.qos() == QoS.EXACTLY_ONCE
                 && entry != null
                 && inflight.isStarved()
+                && !awaitsPassing(entry)
                 && mayWrite(next.qos())
                 && inflight.window().makePlace(entry.packetId())
                 && inflight.isReleased(entry.packetId())

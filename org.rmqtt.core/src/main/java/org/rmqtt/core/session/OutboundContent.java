@@ -181,6 +181,14 @@ record OutboundContent(Outbound outbound) {
             }
             entry.write();
         }
+        for (InboxEntry entry : outbound.passing()) {
+            // the next primary delivers what it finds, and only QoS 1 may reach two members
+            if (entry.qos() == QoS.EXACTLY_ONCE) {
+                entry.settle();
+            } else {
+                entry.write();
+            }
+        }
         for (SessionContent.Owed pending : outbound.takePendingRetained()) {
             KeptOwedProto.Builder proto = KeptOwedProto.newBuilder()
                     .addAllTopics(pending.topics())
@@ -274,7 +282,7 @@ record OutboundContent(Outbound outbound) {
         }
         EvictedQueue evicted = queue().evicted();
         boolean hasAny =
-                (queue().hasUnread() && evicted.hasShares()) || window().anyMatch(OutboundContent::staysStored);
+                (queue().hasUnread() && evicted.hasShares()) || !outbound.passing().isEmpty() || window().anyMatch(OutboundContent::staysStored);
         for (Iterator<Queued> rest = queue().iterator(); !hasAny && rest.hasNext(); ) {
             hasAny = staysStored(rest.next());
         }
@@ -312,6 +320,7 @@ record OutboundContent(Outbound outbound) {
                 otherQueued.add(queued);
             }
         }
+        outbound.passing().forEach(InboxEntry::write);
         SharedCopies.passOn(session(), otherSent, otherQueued);
         window().inOrder().forEach(inflight()::remove);
         otherQueued.forEach(Queued::settle);

@@ -115,10 +115,16 @@ final class QueueCapacity {
         updateQuota();
         if (entry.share() != null
                 && (session.outbound().queued() >= maxMessages()
-                        || session.outbound().queue().isAtByteLimit())
+                        || session.outbound().queue().isAtByteLimit() || isNearDisconnect())
                 && policy().redirectsWhenFull()) {
             overflow().markFull(entry.share().filter());
         }
+    }
+
+    /** Whether a clean session has used half of its share of the memory. The other half is for the messages in flight to it. */
+    boolean isNearDisconnect() {
+        ClientQueue queue = session.outbound().queue();
+        return !queue.isEmpty() && MemoryOverflow.of(session) == MemoryOverflow.DISCONNECT && queue.memoryUsage() >= 1;
     }
 
     /** A message that is being routed could not be sent at once. If it has filled the queue, its publisher waits until all nodes know. */

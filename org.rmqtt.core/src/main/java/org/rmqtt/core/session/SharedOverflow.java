@@ -7,7 +7,6 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.SharedPick;
-import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.limits.capacity.Capacity;
 import org.rmqtt.core.limits.capacity.ReportedCapacity;
 import org.rmqtt.core.limits.capacity.Resource;
@@ -62,21 +61,14 @@ final class SharedOverflow {
         }
         // the sender has missed the report, and the target must not return the message
         report(group, Capacity.SATURATED);
-        // a publisher that is waiting for this session waits for the target instead
-        PendingMessage publisher =
-                entry.stored() == null ? null : delivery().persistence().pending(entry.message());
-        if (publisher != null) {
-            publisher.add();
-        }
+        Runnable passedOn = entry.stored() == null ? () -> {} : session.outbound().redirecting(entry.stored());
         session.loop()
                 .execute(() -> delivery().shared().redirect(entry.message(), group, target, isAccepted -> {
                     if (!isAccepted) {
                         session.context().clientEvents().dropped(session, entry.message(), DropReason.QUEUE_FULL);
                     }
                     SharedCopies.settled(session, entry.share());
-                    if (publisher != null) {
-                        publisher.done(delivery().persistence().journal());
-                    }
+                    passedOn.run();
                 }));
         return true;
     }
@@ -85,9 +77,13 @@ final class SharedOverflow {
     void drained() {
         if (isFull
                 && session.outbound().queued()
-                        < Math.min(fullSize, session.outbound().maxQueued())) {
+                        < Math.min(fullSize, session.outbound().maxQueued()) && !isNearDisconnect()) {
             clear();
         }
+    }
+
+    private boolean isNearDisconnect() {
+        return session.outbound().capacity().isNearDisconnect();
     }
 
     private void clear() {
@@ -111,7 +107,7 @@ final class SharedOverflow {
     private void renew() {
         isRenewalScheduled = false;
         if (session.isEnded()
-                || session.outbound().queued() < session.outbound().maxQueued()) {
+                || (session.outbound().queued() < session.outbound().maxQueued() && !isNearDisconnect())) {
             clear();
         } else if (isFull) {
             reported.removeIf(group -> !delivery().has(session, group));

@@ -2,13 +2,16 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.packet.Publish;
 import org.rmqtt.core.cluster.replication.ReplicaPolicy;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ReplyHandler;
@@ -198,6 +201,54 @@ class GroupHandoverTest extends ClusterScenario {
         worker.subscribe(FILTER, QoS.AT_LEAST_ONCE);
 
         assertThat(receiveAll(worker, 1)).containsExactlyElementsOf(jobs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aHandOverWaitsForACleanMemberThatIsSlow(int nodes) {
+        queueJobs(nodes, QoS.AT_LEAST_ONCE);
+        SimClient worker = new SimClient(cluster, "worker", true).withMqtt5(1);
+        Queue<Publish> unacknowledged = new ArrayDeque<>();
+        worker.acknowledgeManually(unacknowledged::add);
+        connect(worker, nodes);
+        subscribe(worker, FILTER, QoS.AT_LEAST_ONCE);
+
+        end(End.DELETION);
+        cluster.scheduler().runFor(20_000);
+
+        assertThat(worker.isConnected()).isTrue();
+        for (int i = 0; i < JOBS; i++) {
+            until("the next job has arrived", () -> !unacknowledged.isEmpty());
+            acknowledge(worker, unacknowledged.remove());
+        }
+        assertThat(worker.received()).containsExactlyElementsOf(jobs);
+    }
+
+    @Test
+    void aJobThatIsRedirectedStaysStoredUntilTheOtherMemberHasIt() {
+        create(1, SimCluster.Settings.of(3)).start();
+        SimClient full = new SimClient(cluster, "full", false).withMaxQueued(1);
+        connect(full, 1);
+        subscribe(full, FILTER, QoS.AT_LEAST_ONCE);
+        subscribe(full, "own", QoS.AT_LEAST_ONCE);
+        full.disconnect();
+        settle();
+        SimClient publisher = clean("publisher", 1);
+        publish(publisher, "t", "job");
+        SimClient other = persistent("other", 3);
+        subscribe(other, FILTER, QoS.AT_LEAST_ONCE);
+        other.disconnect();
+        settle();
+
+        setStalled(3, true);
+        publisher.publish("own", "displaces the job", QoS.AT_LEAST_ONCE);
+        cluster.scheduler().runFor(500);
+        cluster.nodes().forEach(SimNode::kill);
+        cluster.start();
+
+        connect(other, 3);
+        connect(full, 1);
+        until("a member has the job", () -> other.hasReceived("job") || full.hasReceived("job"));
     }
 
     @Test

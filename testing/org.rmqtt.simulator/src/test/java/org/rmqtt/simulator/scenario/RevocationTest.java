@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.broker.BrokerAccess;
 import org.rmqtt.simulator.world.SimClient;
@@ -58,14 +59,24 @@ class RevocationTest extends AccessScenario {
         assertThat(BrokerAccess.hasNotes(broker(otherNode), "bob")).isFalse();
     }
 
-    @Test
-    void theJobsOfARevokedMemberSurviveACrashOnTheirWayToAnotherOne() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theJobsOfARevokedMemberSurviveACrashOnTheirWayToAnotherOne(boolean isInFlight) {
         start(Topology.SINGLE);
+        SimClient first = client("bob", "bob", false);
+        first.acknowledgeManually(_ -> {});
+        connect(first, 1);
+        subscribe(first, "$share/g/wages/#", QoS.AT_LEAST_ONCE);
+        if (isInFlight) {
+            publish(clean("sender", 1), "wages/all", "wage");
+            expect(first, "wage");
+        }
+        first.disconnect();
+        settle();
+        if (!isInFlight) {
+            publish(clean("sender", 1), "wages/all", "wage");
+        }
         SimClient bob = client("bob", "bob", false).withLatency(100);
-        connect(bob, 1);
-        subscribe(bob, "$share/g/wages/#", QoS.AT_LEAST_ONCE);
-        bob.disconnect();
-        publish(clean("sender", 1), "wages/all", "wage");
         SimClient ada = client("ada", "ada", false);
         connect(ada, 1);
         subscribe(ada, "$share/g/wages/#", QoS.AT_LEAST_ONCE);
