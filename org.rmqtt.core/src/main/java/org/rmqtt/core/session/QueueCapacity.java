@@ -115,7 +115,8 @@ final class QueueCapacity {
         updateQuota();
         if (entry.share() != null
                 && (session.outbound().queued() >= maxMessages()
-                        || session.outbound().queue().isAtByteLimit() || isNearDisconnect())
+                        || session.outbound().queue().isAtByteLimit()
+                        || isNearDisconnect())
                 && policy().redirectsWhenFull()) {
             overflow().markFull(entry.share().filter());
         }
@@ -150,10 +151,11 @@ final class QueueCapacity {
 
     /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */
     boolean redirect(Queued entry) {
-        // a recovering session has not applied its duplicate filter yet, and the message follows one that has moved
+        // a recovering session has no duplicate filter until its inbox is open, and the message follows one that has
+        // moved
         return entry.share() != null
                 && policy().redirectsWhenFull()
-                && !session.residence().isRecovering()
+                && (!session.residence().isRecovering() || session.inbox().isPersistent())
                 && !session.residence().isDisowned()
                 && overflow().redirect(entry);
     }
