@@ -288,6 +288,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
                         ResponseProto.newBuilder().addAllUnflushed(missed).build());
             case FREEZE -> giver.freeze(peer, request.getClientId(), request.getMove());
             case CONTENT -> giver.content(request.getMove(), request.getUnflushedList());
+            case BACKLOG -> giver.backlog(request.getMove());
             case TAKEN -> giver.taken(request.getMove());
             case THAW -> CompletableFuture.completedFuture(giver.thaw(request.getMove()));
             case END -> giver.end(request.getClientId());

@@ -2,6 +2,7 @@ package org.rmqtt.core.broadcast;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -9,12 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionContent;
+import org.rmqtt.core.session.SessionExport;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandCodec;
@@ -49,7 +51,9 @@ final class SessionGiver {
         Session session;
         Command.Import described;
         long askedNanos;
-        SessionContent copied;
+        SessionExport export;
+
+        /** The parts that have been read and not sent; null before the first request. */
         Iterator<SessionPartProto> parts;
     }
 
@@ -115,14 +119,26 @@ final class SessionGiver {
         frozen.put(move, leaving);
         return host.client(clientId)
                 .thenCompose(client -> takeOver(client, session))
-                .thenCompose(done -> host.client(clientId))
+                .thenApplyAsync(
+                        done -> {
+                            leaving.export = session.transfer().export();
+                            return leaving.export.isLong();
+                        },
+                        session.loop()::execute)
+                .thenCompose(isLong -> describeFrozen(leaving, move, presence.getStamp(), isLong));
+    }
+
+    private CompletableFuture<ResponseProto> describeFrozen(Frozen leaving, long move, long stamp, boolean isLong) {
+        return host.client(leaving.session.clientId())
                 .thenApplyAsync(
                         client -> {
                             if (client == null) {
                                 return thaw(move);
                             }
                             leaving.described = client;
-                            return response(leaving.described, presence.getStamp());
+                            return response(client, stamp).toBuilder()
+                                    .setLongQueue(isLong)
+                                    .build();
                         },
                         host.thread());
     }
@@ -173,14 +189,36 @@ final class SessionGiver {
         return read;
     }
 
-    /** The next part of what a frozen session holds. */
+    /** The next part of a long queue. The last one has reached its end, behind which further messages are queued. */
+    CompletableFuture<ResponseProto> backlog(long move) {
+        return nextPart(move, leaving -> {
+            CompletableFuture<SessionExport.Page> page = new CompletableFuture<>();
+            leaving.session.loop().execute(() -> leaving.export.next(page::complete));
+            return page;
+        });
+    }
+
+    /** The next part of what else a frozen session holds. */
     CompletableFuture<ResponseProto> content(long move, List<Long> unflushed) {
+        return nextPart(
+                move,
+                leaving -> OwnNode.all(mesh.peers()
+                                .filter(peer -> unflushed.contains(peer.id))
+                                .map(peer -> peer.forward(leaving.described)))
+                        .thenCompose(noted -> host.<SessionContent>behindMessages(
+                                leaving.session.loop(), done -> leaving.export.rest(entry -> true, done::complete)))
+                        .thenApply(rest -> rest == null ? null : new SessionExport.Page(rest, true)));
+    }
+
+    /** {@code reader} gives the next page when all parts have been sent; null if it fails. */
+    private CompletableFuture<ResponseProto> nextPart(
+            long move, Function<Frozen, CompletableFuture<SessionExport.Page>> reader) {
         Frozen leaving = frozen.get(move);
         if (leaving == null) {
             return CompletableFuture.completedFuture(REFUSED);
         }
         leaving.askedNanos = host.env().nanoTime();
-        if (leaving.parts != null) {
+        if (leaving.parts != null && leaving.parts.hasNext()) {
             // the taker's other sessions wait for their turn
             frozen.values().stream()
                     .filter(each -> each.taker == leaving.taker && each.parts != null)
@@ -188,26 +226,21 @@ final class SessionGiver {
             return CompletableFuture.completedFuture(
                     ResponseProto.newBuilder().setPart(leaving.parts.next()).build());
         }
-        Session session = leaving.session;
-        return OwnNode.all(mesh.peers()
-                        .filter(peer -> unflushed.contains(peer.id))
-                        .map(peer -> peer.forward(leaving.described)))
-                .thenCompose(noted -> host.<SessionContent>behindMessages(
-                        session.loop(), done -> session.transfer().copy(done::complete)))
+        String clientId = leaving.session.clientId();
+        return reader.apply(leaving)
                 .thenComposeAsync(
-                        copy -> {
-                            if (copy == null) {
+                        page -> {
+                            if (page == null) {
                                 LOG.warn(
-                                        "Cannot transfer the session of {} to node {}: its messages do"
-                                                + " not fit in memory",
-                                        session.clientId(),
+                                        "Cannot transfer the session of {} to node {}: it has ended, the session storage"
+                                                + " is stopped, or its messages do not fit in memory",
+                                        clientId,
                                         leaving.taker.id);
                                 return CompletableFuture.completedFuture(REFUSED);
                             }
-                            leaving.copied = copy;
-                            leaving.parts = SessionParts.of(session.clientId(), 0, copy, true)
+                            leaving.parts = SessionParts.of(clientId, 0, page.content(), page.isLast())
                                     .iterator();
-                            return content(move, unflushed);
+                            return nextPart(move, reader);
                         },
                         host.thread());
     }
@@ -219,35 +252,47 @@ final class SessionGiver {
             return CompletableFuture.completedFuture(REFUSED);
         }
         host.counters().add(Counter.SESSION_HANDED_OVER);
-        return discard(left.session, SessionTaker.lacking(left.copied)).thenApply(done -> {
-            left.turn.run();
-            return DONE;
-        });
+        Session session = left.session;
+        return host.<Void>behindMessages(
+                        session.loop(),
+                        done -> left.export.rest(SessionGiver::isForOneNode, late -> {
+                            leave(session, late == null ? List.of() : late.entries());
+                            done.complete(null);
+                        }))
+                .thenCompose(done -> terminate(session))
+                .thenApply(done -> {
+                    left.turn.run();
+                    return DONE;
+                });
     }
 
-    /** Ends a session that goes on elsewhere. What only it has got, for its client alone or for a group, is sent on. */
-    CompletableFuture<CommandReply> discard(Session session, Predicate<SessionContent.Entry> isOnlyHere) {
+    /** Ends a session whose transfer to this node has failed. */
+    CompletableFuture<CommandReply> discard(Session session) {
+        return host.<Void>behindMessages(session.loop(), done -> {
+                    leave(session, List.of());
+                    done.complete(null);
+                })
+                .thenCompose(done -> terminate(session));
+    }
+
+    /** Whether a message is for its client alone or for a group, so that the session on the other node has not got it. */
+    private static boolean isForOneNode(SessionContent.Entry entry) {
+        return entry.message() != null
+                && (entry.share() != null || DirectTopics.is(entry.message().topic()));
+    }
+
+    /** Empties a session that goes on elsewhere, and sends on what only it has got; on its loop. */
+    private void leave(Session session, List<SessionContent.Entry> late) {
         LoopDelivery delivery = host.nodeDelivery().on(session.loop());
-        return host.<SessionContent>behindMessages(
-                        session.loop(),
-                        done -> session.transfer().copy(copy -> {
-                            SessionContent left = session.transfer().leave();
-                            for (SessionContent.Entry entry :
-                                    left.only(isOnlyHere).entries()) {
-                                if (entry.share() != null) {
-                                    delivery.shared()
-                                            .passOn(
-                                                    entry.message(),
-                                                    entry.share().filter(),
-                                                    session,
-                                                    null);
-                                } else if (DirectTopics.is(entry.message().topic())) {
-                                    delivery.route(entry.message());
-                                }
-                            }
-                            done.complete(left);
-                        }))
-                .thenCompose(left -> terminate(session));
+        List<SessionContent.Entry> entries = new ArrayList<>(late);
+        session.transfer().leave().stream().filter(SessionGiver::isForOneNode).forEach(entries::add);
+        for (SessionContent.Entry entry : entries) {
+            if (entry.share() == null) {
+                delivery.route(entry.message());
+            } else {
+                delivery.shared().passOn(entry.message(), entry.share().filter(), session, null);
+            }
+        }
     }
 
     private CompletableFuture<CommandReply> terminate(Session session) {

@@ -25,9 +25,11 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionContent;
 import org.rmqtt.core.session.SessionFetcher;
+import org.rmqtt.core.session.SessionTransfer;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
+import org.rmqtt.wire.PresenceProto;
 import org.rmqtt.wire.RequestProto;
 import org.rmqtt.wire.ResponseProto;
 import org.rmqtt.wire.SessionPartProto;
@@ -37,10 +39,11 @@ import org.rmqtt.wire.SessionPartProto;
  *
  * <pre>
  * freeze     the other node closes the connection, and goes on queueing
+ * backlog    only for a long queue: a session here, which has no subscriptions yet, stores it part by part
  * flush      all that the client has had, or has published, has passed every node
- * subscribe  a session here queues too, and all nodes know it
+ * subscribe  the session here holds new messages, and all nodes know it
  * flush      all that was routed without knowing it is in the old session
- * copy       its content
+ * copy       the rest of its content
  * flush      whatever of that comes here too has come
  * keep       the content, then what is here and not in it; the other node lets go when that is on the disk
  * </pre>
@@ -52,6 +55,9 @@ final class SessionTaker implements SessionFetcher {
 
     private static final int FIRST_RETRY_MILLIS = 25;
     private static final int MAX_RETRY_MILLIS = 500;
+
+    /** The time of a session that has not arrived completely. It is also its highest stamp, so any other session is newer. */
+    private static final long INCOMPLETE = 1;
 
     private final Mesh mesh;
     private final OwnNode host;
@@ -74,7 +80,7 @@ final class SessionTaker implements SessionFetcher {
     }
 
     /** Tells the messages that a content does not have. */
-    static Predicate<SessionContent.Entry> lacking(SessionContent content) {
+    private static Predicate<SessionContent.Entry> lacking(SessionContent content) {
         Set<Identity> had = content.entries().stream()
                 .filter(entry -> entry.message() != null)
                 .map(Identity::new)
@@ -184,7 +190,8 @@ final class SessionTaker implements SessionFetcher {
 
     /** False if it is to be tried again. */
     private CompletableFuture<Boolean> resume(String clientId, long deadline) {
-        if (mesh.inventory.of(clientId) != null) {
+        PresenceProto own = mesh.inventory.of(clientId);
+        if (own != null && own.getStamp() > INCOMPLETE) {
             return CompletableFuture.completedFuture(true);
         }
         Optional<PeerNode> absent = mesh.peers()
@@ -193,6 +200,12 @@ final class SessionTaker implements SessionFetcher {
         if (absent.isPresent()) {
             return CompletableFuture.failedFuture(new IllegalStateException("node " + absent.get().id
                     + ", which may have the session, is unreachable. Start it, or remove it from node_grpc_addrs"));
+        }
+        if (own != null) {
+            // a crash has interrupted a transfer, so this session counts only if the other node has let go
+            holders(clientId).forEach(holder -> mesh.giver.contest(holder, clientId));
+            return CompletableFuture.completedFuture(
+                    mesh.peers().noneMatch(peer -> !peer.isAway() && peer.mayHaveSession(clientId)));
         }
         return inLine(
                 () -> host.env().nanoTime() - deadline > 0 ? CompletableFuture.completedFuture(false) : ask(clientId));
@@ -236,6 +249,7 @@ final class SessionTaker implements SessionFetcher {
         private final PeerNode giver;
         private final long number;
         private final long stamp;
+        private final boolean isLong;
         private final Command.Import described;
         private final Session session;
         private final Set<Long> unflushed = new HashSet<>();
@@ -244,6 +258,7 @@ final class SessionTaker implements SessionFetcher {
         Move(Offer offer, long number) {
             this.giver = offer.peer;
             this.stamp = offer.answer.getStamp();
+            this.isLong = offer.answer.getLongQueue();
             this.number = number;
             this.described = SessionGiver.session(offer.answer);
             session = host.shells().apply(described.clientId());
@@ -251,16 +266,21 @@ final class SessionTaker implements SessionFetcher {
         }
 
         CompletableFuture<Boolean> run() {
+            List<Supplier<CompletableFuture<?>>> plan = new ArrayList<>();
+            plan.addAll(
+                    isLong
+                            ? List.of(() -> open(List.of()), this::copyBacklog, this::flush, this::subscribe)
+                            : List.of(this::flush, () -> open(described.filters())));
+            plan.addAll(List.of(this::announce, this::flush, this::copy, this::flush, this::keep));
             CompletableFuture<?> steps = CompletableFuture.completedFuture(null);
-            for (Supplier<CompletableFuture<?>> step : List.<Supplier<CompletableFuture<?>>>of(
-                    this::flush, this::subscribe, this::announce, this::flush, this::copy, this::flush, this::keep)) {
+            for (Supplier<CompletableFuture<?>> step : plan) {
                 steps = steps.thenComposeAsync(done -> step.get(), host.thread());
             }
             return steps.handleAsync(
                             (done, failure) -> failure == null
                                     ? finish()
                                     : mesh.giver
-                                            .discard(session, entry -> entry.message() != null)
+                                            .discard(session)
                                             .thenCompose(ended -> CompletableFuture.<Boolean>failedFuture(failure)),
                             host.thread())
                     .thenCompose(Function.identity());
@@ -291,8 +311,11 @@ final class SessionTaker implements SessionFetcher {
                             () -> mesh.peers().filter(peer -> !peer.isQuick()).forEach(peer -> unflushed.add(peer.id)));
         }
 
-        private CompletableFuture<?> subscribe() {
-            return host.behindMessages(session.loop(), done -> done.complete(null))
+        private CompletableFuture<?> open(List<Command.Filter> filters) {
+            return host.behindMessages(session.loop(), done -> {
+                        session.transfer().begin();
+                        done.complete(null);
+                    })
                     .thenCompose(done -> {
                         require(host.services().registry().getOrMake(session.clientId(), id -> session) == session);
                         // older than the one that it comes from, if both are there after a crash
@@ -301,11 +324,11 @@ final class SessionTaker implements SessionFetcher {
                                 session.clientId(),
                                 Inventory.MOVE,
                                 false,
-                                1,
+                                INCOMPLETE,
                                 BrokerState.NEVER_EXPIRES,
                                 null,
                                 0,
-                                described.filters(),
+                                filters,
                                 false,
                                 described.maxQueue(),
                                 host.env().currentTimeMillis(),
@@ -322,44 +345,93 @@ final class SessionTaker implements SessionFetcher {
                             session.loop()::execute);
         }
 
-        private CompletableFuture<Void> copy() {
-            int bulkBytes = parts.isEmpty()
-                    ? 0
-                    : Math.max(
-                            PeerRequests.CHUNK_BYTES,
-                            parts.get(parts.size() - 1).getSerializedSize());
+        private CompletableFuture<?> subscribe() {
+            return host.<CommandReply>behindMessages(
+                            session.loop(),
+                            done -> host.services()
+                                    .log()
+                                    .submit(
+                                            new Command.Subscribe(
+                                                    host.services().node(),
+                                                    session.clientId(),
+                                                    session.epoch(),
+                                                    session.nextCommandNumber(),
+                                                    described.filters(),
+                                                    false),
+                                            done::complete))
+                    .thenAccept(reply -> require(reply instanceof CommandReply.Subscribed subscribed
+                            && !subscribed.grants().contains(CommandReply.Grant.LIMIT_REACHED)));
+        }
+
+        /** {@code previous} is null for the first part, which is not paced. */
+        private CompletableFuture<SessionPartProto> fetch(RequestProto.Kind kind, SessionPartProto previous) {
+            int bulkBytes = previous == null ? 0 : Math.max(PeerRequests.CHUNK_BYTES, previous.getSerializedSize());
             RequestProto.Builder request =
-                    PeerNode.request(RequestProto.Kind.CONTENT).setMove(number).addAllUnflushed(unflushed);
-            return giver.transfer(request, bulkBytes).thenCompose(answer -> {
+                    PeerNode.request(kind).setMove(number).addAllUnflushed(unflushed);
+            return giver.transfer(request, bulkBytes).thenApply(answer -> {
                 require(answer != null && !answer.getRefused());
-                parts.add(answer.getPart());
-                return answer.getPart().getLast() ? CompletableFuture.completedFuture(null) : copy();
+                return answer.getPart();
             });
         }
 
-        private CompletableFuture<?> keep() {
-            SessionContent content = content();
-            Predicate<SessionContent.Entry> isNewer = lacking(content);
-            return host.<Boolean>behindMessages(
-                            session.loop(),
-                            done -> session.transfer().copy(here -> {
-                                if (here == null || session.isEnded()) {
-                                    done.complete(false);
-                                    return;
-                                }
-                                content.entries().addAll(here.only(isNewer).entries());
-                                session.transfer().replace(content);
-                                session.inbox().whenCommitted(() -> done.complete(true));
-                            }))
-                    .thenAccept(this::require);
+        private CompletableFuture<?> copyBacklog() {
+            CompletableFuture<Void> copied = new CompletableFuture<>();
+            copyBacklog(null, copied);
+            return copied;
         }
 
-        private SessionContent content() {
+        /** Composing the futures of all parts would retain them, and overflow the stack at the end. */
+        private void copyBacklog(SessionPartProto previous, CompletableFuture<Void> copied) {
+            var unused = fetch(RequestProto.Kind.BACKLOG, previous)
+                    .thenCompose(part -> {
+                        SessionContent page = parse(part);
+                        return store(transfer -> transfer.append(page)).thenApply(stored -> part);
+                    })
+                    .whenCompleteAsync(
+                            (part, failure) -> {
+                                if (failure != null) {
+                                    copied.completeExceptionally(failure);
+                                } else if (part.getLast()) {
+                                    copied.complete(null);
+                                } else {
+                                    copyBacklog(part, copied);
+                                }
+                            },
+                            host.thread());
+        }
+
+        private CompletableFuture<Void> copy() {
+            return fetch(RequestProto.Kind.CONTENT, parts.isEmpty() ? null : parts.getLast())
+                    .thenCompose(part -> {
+                        parts.add(part);
+                        return part.getLast() ? CompletableFuture.completedFuture(null) : copy();
+                    });
+        }
+
+        private CompletableFuture<?> keep() {
             SessionPartProto.Builder whole = SessionPartProto.newBuilder();
             parts.forEach(whole::mergeFrom);
             parts.clear();
+            SessionContent content = parse(whole.build());
+            Predicate<SessionContent.Entry> isNewer = lacking(content);
+            return store(transfer -> transfer.complete(content, isNewer));
+        }
+
+        /** Completes when a change is committed, and fails if the change returns false. */
+        private CompletableFuture<Void> store(Predicate<SessionTransfer> change) {
+            return host.behindMessages(session.loop(), done -> {
+                if (change.test(session.transfer())) {
+                    session.inbox().whenCommitted(() -> done.complete(null));
+                } else {
+                    done.completeExceptionally(new IllegalStateException(
+                            "this node has no room for the session, which stays on node " + giver.id));
+                }
+            });
+        }
+
+        private SessionContent parse(SessionPartProto part) {
             try {
-                return SessionParts.content(whole.build());
+                return SessionParts.content(part);
             } catch (InvalidProtocolBufferException e) {
                 throw new IllegalStateException("cannot parse the session received from node " + giver.id, e);
             }

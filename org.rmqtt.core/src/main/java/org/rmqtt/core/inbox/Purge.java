@@ -45,9 +45,8 @@ final class Purge {
 
     RawRecord encode() {
         return RawRecord.of(KeptProto.newBuilder()
-                .setCheckpoint(KeptCheckpointProto.newBuilder()
-                        .setPurgedUpTo(upTo)
-                        .addAllUnpurged(unpurged)));
+                .setCheckpoint(
+                        KeptCheckpointProto.newBuilder().setPurgedUpTo(upTo).addAllUnpurged(unpurged)));
     }
 
     /** Whether the entry with a record number is deleted. */

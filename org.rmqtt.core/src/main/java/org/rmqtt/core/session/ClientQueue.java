@@ -597,6 +597,16 @@ final class ClientQueue implements Iterable<Queued> {
         }
     }
 
+    /** Another node has the messages: deletes those that are only in the journal, and reports no drop. */
+    void discardEvicted() {
+        if (far != null) {
+            far.shelf.discard(false);
+            if (far.reading != null) {
+                far.reading.dropped = far.reading.count;
+            }
+        }
+    }
+
     /** Deletes all messages, without reading those that are only in the journal. */
     void purge() {
         List<Queued> loaded = new ArrayList<>(inMemory());

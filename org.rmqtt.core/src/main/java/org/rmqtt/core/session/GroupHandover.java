@@ -242,7 +242,8 @@ public final class GroupHandover {
             TopicFilter group = entry.share().isEmpty()
                     ? null
                     : TopicFilter.parse(entry.share()).orElse(null);
-            SharedGroup.Member member = group == null ? null : delivery.shared().successor(entry.message(), group, ended);
+            SharedGroup.Member member =
+                    group == null ? null : delivery.shared().successor(entry.message(), group, ended);
             if (member == null ? group != null && awaitsRejoin() : isClean(member) && member.isFull(context.env())) {
                 upTo = entry.number() - 1;
                 break;

@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -606,7 +607,9 @@ public final class Outbound {
                 || kept.packetId() == 0
                 || inflight.window().makePlace(kept.packetId())
                         && (kept.qos() != QoS.EXACTLY_ONCE
-                                || !awaitsPassing(kept) && inflight.isReleased(kept.packetId()) && inflight.mayStartQos2())
+                                || !awaitsPassing(kept)
+                                        && inflight.isReleased(kept.packetId())
+                                        && inflight.mayStartQos2())
                         && kept.maySend(this::drain);
     }
 
@@ -906,6 +909,17 @@ public final class Outbound {
             released.release(this::enqueue);
             drain();
         }
+    }
+
+    /** Ends the hold, and returns its messages instead of queueing them. */
+    List<Queued> takeHeld() {
+        List<Queued> taken = new ArrayList<>();
+        HeldMessages released = held;
+        held = null;
+        if (released != null) {
+            released.release(taken::add);
+        }
+        return taken;
     }
 
     void dropHeld() {

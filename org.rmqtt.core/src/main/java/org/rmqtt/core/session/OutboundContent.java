@@ -204,26 +204,19 @@ record OutboundContent(Outbound outbound) {
 
     // ---- between the nodes of a broadcast cluster
 
-    SessionContent copy(List<Integer> unreleased) {
-        return SessionContent.of(window(), queue(), unreleased, outbound.maxQueued(), outbound.pendingRetained());
-    }
-
-    void replace(SessionContent content) {
-        session().inbox().positions().newGeneration();
-        List<Queued> before = new ArrayList<>();
-        queue().forEach(before::add);
-        queue().clear();
+    /** Adds content behind what has arrived before. Queued messages are stored first, so that they can be evicted. */
+    void append(SessionContent content) {
         outbound.bound(Math.max(outbound.maxQueued(), content.maxQueue()));
-        content.waiting().forEach(outbound::enqueue);
-        List<Inflight> sent = content.underWay();
-        window().restore(sent, content.lastPacketId());
-        sent.forEach(outbound.memory()::sent);
-        content.retained().forEach(this::replay);
         session().persist();
-        persistAll();
+        List<Inflight> sent = content.underWay();
+        window().restore(sent, queue().isEmpty() ? content.lastPacketId() : 0);
+        sent.forEach(outbound.memory()::sent);
+        if (!sent.isEmpty()) {
+            persistAll();
+        }
+        content.waiting().forEach(queued -> outbound.enqueue(persisted(queued)));
+        content.retained().forEach(this::replay);
         session().context().delivery().persistence().journal().appendAll();
-        // publishers may wait for these
-        session().inbox().whenCommitted(() -> before.forEach(Queued::settle));
     }
 
     // ---- the end
@@ -281,8 +274,9 @@ record OutboundContent(Outbound outbound) {
             return false;
         }
         EvictedQueue evicted = queue().evicted();
-        boolean hasAny =
-                (queue().hasUnread() && evicted.hasShares()) || !outbound.passing().isEmpty() || window().anyMatch(OutboundContent::staysStored);
+        boolean hasAny = (queue().hasUnread() && evicted.hasShares())
+                || !outbound.passing().isEmpty()
+                || window().anyMatch(OutboundContent::staysStored);
         for (Iterator<Queued> rest = queue().iterator(); !hasAny && rest.hasNext(); ) {
             hasAny = staysStored(rest.next());
         }

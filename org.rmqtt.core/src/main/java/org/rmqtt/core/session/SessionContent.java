@@ -1,10 +1,10 @@
 package org.rmqtt.core.session;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.limits.memory.LoopMemory;
 import org.rmqtt.core.routing.Share;
 
 /**
@@ -64,12 +64,12 @@ public record SessionContent(
         }
     }
 
-    static SessionContent of(
-            OutboundWindow window, ClientQueue queue, List<Integer> unreleased, int maxQueue, List<Owed> retained) {
-        List<Entry> entries = new ArrayList<>(window.size() + queue.size());
-        window.inOrder().forEach(inflight -> entries.add(new Entry(inflight)));
-        queue.forEach(queued -> entries.add(new Entry(queued)));
-        return new SessionContent(entries, unreleased, window.lastId(), maxQueue, retained);
+    /** The memory that the messages use. */
+    long weight() {
+        return entries.stream()
+                .filter(entry -> entry.message() != null)
+                .mapToLong(entry -> LoopMemory.weigh(entry.message()))
+                .sum();
     }
 
     /** The messages that were under way. */

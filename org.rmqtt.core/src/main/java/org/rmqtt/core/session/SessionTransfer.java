@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.function.Predicate;
 
 /** Moves the content of a session between the nodes of a broadcast cluster, which has no replicas. Confined to the session's loop. */
 public final class SessionTransfer {
@@ -12,31 +13,60 @@ public final class SessionTransfer {
         session.completeDeferred();
     }
 
-    /** Copies the content; null if it does not fit into memory. */
-    public void copy(Consumer<SessionContent> taker) {
-        session.outbound().queue().bringBack(fits -> taker.accept(fits ? content() : null));
+    /** Begins to copy the content; the client is offline. */
+    public SessionExport export() {
+        return new SessionExport(session);
     }
 
-    private SessionContent content() {
-        session.completeDeferred();
-        return new OutboundContent(session.outbound()).copy(session.unreleased().toList());
+    /** Content is about to arrive, so new messages are held until {@link #complete}. */
+    public void begin() {
+        session.outbound().hold();
     }
 
-    /** Replaces the content that {@link #copy} has just returned; no client has been connected. */
-    public void replace(SessionContent content) {
-        for (int packetId : content.unreleased()) {
+    /** Queues the next messages of the other node; false if there is no room for all of them. */
+    public boolean append(SessionContent page) {
+        boolean hasRoom = hasRoomFor(page);
+        if (hasRoom) {
+            new OutboundContent(session.outbound()).append(page);
+        }
+        return hasRoom;
+    }
+
+    private boolean hasRoomFor(SessionContent content) {
+        if (session.isEnded()) {
+            return false;
+        }
+        return session.inbox().mayEvict()
+                ? content.entries().isEmpty()
+                        || !session.context().delivery().persistence().isUnwritable()
+                : session.context().delivery().memory().budget().fits(content.weight());
+    }
+
+    /** Adds the rest of the content, and then the held messages that pass a test; false if there is no room. */
+    public boolean complete(SessionContent rest, Predicate<SessionContent.Entry> isNewer) {
+        if (!hasRoomFor(rest)) {
+            return false;
+        }
+        for (int packetId : rest.unreleased()) {
             session.unreleased().add(packetId);
             session.inbox().received().complete(packetId);
         }
-        new OutboundContent(session.outbound()).replace(content);
+        List<Queued> held = session.outbound().takeHeld();
+        held.stream().map(SessionContent.Entry::new).filter(isNewer).forEach(rest.entries()::add);
+        new OutboundContent(session.outbound()).append(rest);
+        // publishers may wait for these
+        session.inbox().whenCommitted(() -> held.forEach(Queued::settle));
+        return true;
     }
 
-    /** The session continues on another node: returns what is in memory, and empties the session. */
-    public SessionContent leave() {
+    /** The session continues on another node: empties it, and returns the messages that were held. */
+    public List<SessionContent.Entry> leave() {
         // first, so that the messages of work queues return to those
         session.disconnect("the session moved to another node");
-        SessionContent content = content();
+        List<Queued> held = session.outbound().takeHeld();
+        held.forEach(Queued::settle);
+        session.outbound().queue().discardEvicted();
         session.empty(Residence.TRANSFERRED);
-        return content;
+        return held.stream().map(SessionContent.Entry::new).toList();
     }
 }

@@ -61,7 +61,8 @@ final class SharedOverflow {
         }
         // the sender has missed the report, and the target must not return the message
         report(group, Capacity.SATURATED);
-        Runnable passedOn = entry.stored() == null ? () -> {} : session.outbound().redirecting(entry.stored());
+        Runnable passedOn =
+                entry.stored() == null ? () -> {} : session.outbound().redirecting(entry.stored());
         session.loop()
                 .execute(() -> delivery().shared().redirect(entry.message(), group, target, isAccepted -> {
                     if (!isAccepted) {
@@ -77,7 +78,8 @@ final class SharedOverflow {
     void drained() {
         if (isFull
                 && session.outbound().queued()
-                        < Math.min(fullSize, session.outbound().maxQueued()) && !isNearDisconnect()) {
+                        < Math.min(fullSize, session.outbound().maxQueued())
+                && !isNearDisconnect()) {
             clear();
         }
     }

@@ -20,7 +20,7 @@ public enum DataFormat {
     RAFT_REQUESTS(BrokerState.FIRST_LEVEL),
     NODE_PORT(BrokerState.FIRST_LEVEL, "b2376c08", "wire/peer.proto"),
     OPERATOR_QUERIES(BrokerState.FIRST_LEVEL),
-    BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "2fe62573", "broadcast.proto"),
+    BROADCAST_CLUSTER(BrokerState.FIRST_LEVEL, "6a4e23c7", "broadcast.proto"),
     METRICS_HISTORY(BrokerState.FIRST_LEVEL),
     JOURNAL_RECORDS(BrokerState.KEEPS_INBOXES, "e3234831", "kept.proto", "stored.proto"),
     JOURNAL_FILES(BrokerState.KEEPS_INBOXES),
