@@ -38,6 +38,8 @@ final class ClientQueue implements Iterable<Queued> {
     /** A queue that is far above its byte limit shrinks by so many messages for each new one. */
     private static final int MAX_DROPS_AT_ONCE = 1024;
 
+    private static final int MAX_TRIMMED_PER_TURN = 4096;
+
     private final Outbound outbound;
     private final boolean isForJournal;
     private WaitingLine near;
@@ -286,15 +288,24 @@ final class ClientQueue implements Iterable<Queued> {
         far.uncountedAverage = (shelf.recoveredBytes() - far.bytes) / Math.max(1, shelf.size());
     }
 
-    /** An earlier process may have had another bound. */
+    /** An earlier process may have had another bound. A queue that is far above it shrinks over several turns. */
     void trim() {
-        while (limitedSize() > Math.max(1, outbound.maxQueued())
+        Session session = outbound.session();
+        for (int left = session.context().env().batchLimit(MAX_TRIMMED_PER_TURN); needsTrim(); left--) {
+            if (left == 0) {
+                session.loop().afterInput(this::trim);
+                return;
+            }
+            dropOldest();
+        }
+    }
+
+    private boolean needsTrim() {
+        return limitedSize() > Math.max(1, outbound.maxQueued())
                 && outbound.queuePolicy().mayTrim()
                 && !outbound.capacity().rejectsWhenFull()
                 && (!outbound.session().rejectsPublishers() || isLinkThatDrops())
-                && !outbound.session().slowsLinks()) {
-            dropOldest();
-        }
+                && !outbound.session().slowsLinks();
     }
 
     /** The marker that rejects publishers outlasts an edit of the link's policy, until its removal is committed. */
