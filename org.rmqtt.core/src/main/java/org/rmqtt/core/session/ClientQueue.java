@@ -38,6 +38,8 @@ final class ClientQueue implements Iterable<Queued> {
     /** A queue that is far above its byte limit shrinks by so many messages for each new one. */
     private static final int MAX_DROPS_AT_ONCE = 1024;
 
+    private static final int MAX_TRIMMED_PER_TURN = 4096;
+
     private final Outbound outbound;
     private final boolean isForJournal;
     private WaitingLine near;
@@ -248,15 +250,11 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** A message exceeds the session's share, and no QoS 0 message is left to drop; returns whether it is queued all the same. */
     private boolean overflow(Queued entry) {
-        MemoryOverflow overflow = MemoryOverflow.of(outbound.session());
-        if (!entry.isBestEffort() && overflow == MemoryOverflow.DROP_OLDEST && last().makeRoomFor(entry)) {
-            return true;
-        }
         if (outbound.redirect(entry)) {
             return false;
         }
         if (!entry.isBestEffort()
-                && overflow == MemoryOverflow.REJECT
+                && MemoryOverflow.of(outbound.session()) == MemoryOverflow.REJECT
                 && outbound.memory().fits(entry.message())) {
             return true;
         }
@@ -290,15 +288,24 @@ final class ClientQueue implements Iterable<Queued> {
         far.uncountedAverage = (shelf.recoveredBytes() - far.bytes) / Math.max(1, shelf.size());
     }
 
-    /** An earlier process may have had another bound. */
+    /** An earlier process may have had another bound. A queue that is far above it shrinks over several turns. */
     void trim() {
-        while (limitedSize() > Math.max(1, outbound.maxQueued())
+        Session session = outbound.session();
+        for (int left = session.context().env().batchLimit(MAX_TRIMMED_PER_TURN); needsTrim(); left--) {
+            if (left == 0) {
+                session.loop().afterInput(this::trim);
+                return;
+            }
+            dropOldest();
+        }
+    }
+
+    private boolean needsTrim() {
+        return limitedSize() > Math.max(1, outbound.maxQueued())
                 && outbound.queuePolicy().mayTrim()
                 && !outbound.capacity().rejectsWhenFull()
                 && (!outbound.session().rejectsPublishers() || isLinkThatDrops())
-                && !outbound.session().slowsLinks()) {
-            dropOldest();
-        }
+                && !outbound.session().slowsLinks();
     }
 
     /** The marker that rejects publishers outlasts an edit of the link's policy, until its removal is committed. */
@@ -598,6 +605,16 @@ final class ClientQueue implements Iterable<Queued> {
                 far.reading.heir = entries -> {};
             }
             far = null;
+        }
+    }
+
+    /** Another node has the messages: deletes those that are only in the journal, and reports no drop. */
+    void discardEvicted() {
+        if (far != null) {
+            far.shelf.discard(false);
+            if (far.reading != null) {
+                far.reading.dropped = far.reading.count;
+            }
         }
     }
 

@@ -115,10 +115,17 @@ final class QueueCapacity {
         updateQuota();
         if (entry.share() != null
                 && (session.outbound().queued() >= maxMessages()
-                        || session.outbound().queue().isAtByteLimit())
+                        || session.outbound().queue().isAtByteLimit()
+                        || isNearDisconnect())
                 && policy().redirectsWhenFull()) {
             overflow().markFull(entry.share().filter());
         }
+    }
+
+    /** Whether a clean session has used half of its share of the memory. The other half is for the messages in flight to it. */
+    boolean isNearDisconnect() {
+        ClientQueue queue = session.outbound().queue();
+        return !queue.isEmpty() && MemoryOverflow.of(session) == MemoryOverflow.DISCONNECT && queue.memoryUsage() >= 1;
     }
 
     /** A message that is being routed could not be sent at once. If it has filled the queue, its publisher waits until all nodes know. */
@@ -144,10 +151,11 @@ final class QueueCapacity {
 
     /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */
     boolean redirect(Queued entry) {
-        // a recovering session has not applied its duplicate filter yet, and the message follows one that has moved
+        // a recovering session has no duplicate filter until its inbox is open, and the message follows one that has
+        // moved
         return entry.share() != null
                 && policy().redirectsWhenFull()
-                && !session.residence().isRecovering()
+                && (!session.residence().isRecovering() || session.inbox().isPersistent())
                 && !session.residence().isDisowned()
                 && overflow().redirect(entry);
     }
