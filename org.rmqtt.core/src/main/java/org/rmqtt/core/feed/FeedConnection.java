@@ -267,9 +267,10 @@ class FeedConnection extends InnerConnection {
     }
 
     /** Dead letters wait for an operator anyway. The oldest message has no time while it is only in the journal. */
-    private boolean hasInherited() {
-        return queue.messages() > 0
-                && queue.oldestMillis() <= removedMillis
+    boolean hasInherited() {
+        Feed.Queue sampled = queue();
+        return sampled.messages() > 0
+                && sampled.oldestMillis() <= removedMillis
                 && !settings.name().endsWith(DeadLetterStore.SUFFIX);
     }
 

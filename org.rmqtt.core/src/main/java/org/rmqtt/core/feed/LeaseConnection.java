@@ -17,6 +17,9 @@ import org.rmqtt.core.session.LeaseWindow;
 
 /** The connection to the session of a work queue. Its MQTT window is 0: messages leave the session only as leases. */
 final class LeaseConnection extends FeedConnection {
+    /** Inherited messages become dead letters, which needs no consumer, so they are leased even if the reader asks for none. */
+    private static final int INHERITED_WINDOW = 256;
+
     private final IntSupplier window;
     private final long maxBytes;
     private final Consumer<List<WorkQueue.Lease>> reader;
@@ -98,7 +101,8 @@ final class LeaseConnection extends FeedConnection {
         for (LeaseWindow.Slot slot = acknowledged.poll(); slot != null; slot = acknowledged.poll()) {
             leases.acknowledge(slot);
         }
-        leases.open(isFlowing() ? window.getAsInt() : 0, maxBytes, this::leased);
+        int wanted = Math.max(window.getAsInt(), hasInherited() ? INHERITED_WINDOW : 0);
+        leases.open(isFlowing() ? wanted : 0, maxBytes, this::leased);
         session().outbound().drain();
     }
 

@@ -719,6 +719,22 @@ class WorkQueueTest extends ClusterScenario {
         assertThat(deadTexts()).containsExactly("m0", "m1");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void theBacklogOfARemovedQueueBecomesDeadLettersWithoutAConsumer(int nodes) {
+        start(nodes, properties());
+        publish("q/a", 0, 300);
+        queues.configure(Map.of());
+        cluster.scheduler().runFor(30_000);
+
+        queues.configure(properties());
+        settle();
+        publish("q/a", 300, 301);
+        cluster.scheduler().runFor(5_000);
+        assertThat(deadTexts()).hasSize(300);
+        expect(new Worker(1, QUEUE, 16, text -> true).client, "m300");
+    }
+
     @Test
     void aQueueWhoseTableIsUnusableGoesOnCollecting() {
         start(1, properties());
