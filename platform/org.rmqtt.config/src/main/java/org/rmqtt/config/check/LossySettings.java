@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.rmqtt.api.config.KeyCatalog;
@@ -86,11 +87,22 @@ final class LossySettings {
                     OF_TABLE + "(v4\\.clean_session|v5\\.clean_start)",
                     "true"::equals,
                     "the server discards the bridge's session at each connect"),
+            new Rule(
+                    OF_TABLE + "entries\\.\\d+\\.remote\\.(jetstream|options\\.durable)",
+                    "false"::equals,
+                    "delivery is at most once"),
             new Rule("min_replicas", value -> value.matches("[01]"), "a failover can lose acknowledged messages"),
             new Rule("subscribe_ack", "local"::equals, "a new subscription can miss messages from other nodes"),
             new Rule("on_stop", "keep"::equals, "the clients of a node that has left miss the cluster's messages"),
             new Rule(
                     "on_absent_session", "begin"::equals, "a new session replaces one that is on an unreachable node"));
+
+    /** A key of a bridge's entry that loses messages while it is not set, in the plug-ins that declare it. */
+    private record Omission(String key, String effect) {}
+
+    private static final List<Omission> OMISSIONS = List.of(
+            new Omission("remote.jetstream", "delivery is at most once unless a JetStream stream covers the subject"),
+            new Omission("remote.durable", "delivery is at most once; messages are lost while the bridge is offline"));
 
     private final Loaded loaded;
     private final boolean sessionsReject;
@@ -103,13 +115,18 @@ final class LossySettings {
     }
 
     /** One sentence for each setting of the node, an enabled listener or a started plug-in, with the place that sets it. */
-    static List<String> find(Loaded loaded, Set<String> started) {
+    static List<String> find(Loaded loaded, Set<String> started, BiPredicate<String, String> declares) {
         LossySettings search = new LossySettings(loaded);
         search.inspect("org.rmqtt.mqtt", "mqtt.");
         for (Configured listener : Configured.enabledListeners(loaded)) {
             search.inspect(Catalog.LISTENER_PID + "~" + listener.text("name"), listener.listenerName() + ".");
         }
-        started.forEach(plugin -> search.inspect(KeyCatalog.pid(plugin), plugin + ": "));
+        for (String plugin : started) {
+            search.inspect(KeyCatalog.pid(plugin), plugin + ": ");
+            OMISSIONS.stream()
+                    .filter(omission -> declares.test(plugin, "bridges.0.entries.0." + omission.key))
+                    .forEach(omission -> search.inspectEntries(plugin, omission));
+        }
         return search.findings;
     }
 
@@ -124,6 +141,19 @@ final class LossySettings {
                         .filter(rule -> !rejects(rule.policy, settings, key) && !isRedisReplica(settings, key))
                         .forEach(rule -> findings.add(prefix + key + " is " + settings.text(key) + " (" + place(value)
                                 + "): " + rule.effect));
+            }
+        });
+    }
+
+    /** Every entry has {@code remote.topic}, which gives its place. */
+    private void inspectEntries(String plugin, Omission omission) {
+        Configured settings = Configured.plugin(loaded, plugin);
+        new TreeMap<>(loaded.values().getOrDefault(KeyCatalog.pid(plugin), Map.of())).forEach((key, value) -> {
+            String omitted = key.replace("remote.topic", omission.key);
+            if (key.matches(OF_TABLE + "entries\\.\\d+\\.remote\\.topic")
+                    && settings.isTrue(key.replaceFirst("entries\\..*", "enable"))
+                    && !settings.has(omitted)) {
+                findings.add(plugin + ": " + omitted + " is not set (" + place(value) + "): " + omission.effect);
             }
         });
     }

@@ -102,7 +102,7 @@ final class ProductionChecklist {
     private List<ChecklistItem> capacity() {
         return List.of(
                 checked("Review the settings that can lose acknowledged messages", List.of())
-                        .withWarnings(LossySettings.find(loaded, started)),
+                        .withWarnings(LossySettings.find(loaded, started, declares)),
                 manual("Size the heap"),
                 manual("Allow one file descriptor per connection"),
                 rateLimits());

@@ -40,6 +40,8 @@ class ProductionChecklistTest {
             "http_bearer_token", "rmqtt-http-api",
             "storage.disk.max_size", "rmqtt-session-storage",
             "rule.alarm_raised.0.action", "rmqtt-web-hook",
+            "bridges.0.entries.0.remote.jetstream", "rmqtt-bridge-egress-nats",
+            "bridges.0.entries.0.remote.durable", "rmqtt-bridge-ingress-nats",
             "node_grpc_addrs", "rmqtt-cluster-raft",
             "raft_peer_addrs", "rmqtt-cluster-raft");
 
@@ -236,6 +238,9 @@ class ProductionChecklistTest {
             rmqtt-link | [[grants]];queue.max_size = '1GB' | rmqtt-link: grants.0.queue.max_size is 1GB
             rmqtt-link | [[links]];queue = {when_full = 'reject', max_age = '7d'} | links.0.queue.max_age is 7d
             rmqtt-republish | [[bridges]];[[bridges.entries]];remote.qos = 0 | forwarded with QoS 0
+            rmqtt-bridge-egress-nats | [[bridges]];enable = true;[[bridges.entries]];remote.topic = 'a' | entries.0.remote.jetstream is not set (rmqtt-bridge-egress-nats:4)
+            rmqtt-bridge-egress-nats | [[bridges]];enable = true;[[bridges.entries]];remote.topic = 'a';remote.jetstream = false | remote.jetstream is false
+            rmqtt-bridge-ingress-nats | [[bridges]];enable = true;[[bridges.entries]];remote.topic = 'a' | bridges.0.entries.0.remote.durable is not set
             rmqtt-queue | [[queues]];when_full = 'drop_oldest' | queues.0.when_full is drop_oldest
             rmqtt-cluster-broadcast | queue.max_messages = 5 | rmqtt-cluster-broadcast: queue.max_messages is 5
             rmqtt-cluster-raft | min_replicas = 1 | a failover can lose
@@ -255,6 +260,9 @@ class ProductionChecklistTest {
             main | listener.defaults.max_mqueue_len = 2147483647;listener.defaults.session_expiry_interval = '49640d'
             rmqtt-link | [[links]];queue = {when_full = 'reject', max_size = '1GB'}
             rmqtt-link | [[links]];enable = false;queue.max_age = '1d'
+            rmqtt-bridge-egress-nats | [[bridges]];enable = true;[[bridges.entries]];remote.topic = 'a';remote.jetstream = true
+            rmqtt-bridge-ingress-nats | [[bridges]];enable = true;[[bridges.entries]];remote.topic = 'a';remote.durable = 'd'
+            rmqtt-bridge-ingress-nats | [[bridges]];[[bridges.entries]];remote.topic = 'a'
             rmqtt-queue | [[queues]];max_size = '1GB'
             rmqtt-session-storage | storage.type = 'redis';min_replicas = '1'
             """)
