@@ -2,9 +2,13 @@ package org.rmqtt.api.deadletter;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -35,11 +39,22 @@ public final class DeadLetterStore<F extends Feed> {
     /** The maximum age of letters that do not expire. */
     public static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
+    /** A duplicate follows its original by at most the window of the owner's queue. */
+    private static final int MAX_DELETED_SOURCES = 32_768;
+
     /** The queue or bridge, which defines the stored form of its letters. */
     @ConsumerType
     public interface Owner {
         /** A stored letter as operators see it. */
         DeadLetter decode(String id, Message stored);
+
+        /**
+         * Identifies the queue entry that a stored letter was made from; empty if that is unknown. A crash between storing a letter and
+         * acknowledging its entry stores it again, and the store discards such a duplicate.
+         */
+        default String sourceOf(Message stored) {
+            return "";
+        }
 
         /** Queues a letter again; called by {@link #step}. The store deletes it on success, and otherwise calls again in a later step. */
         CompletionStage<?> requeue(Lease letter);
@@ -60,9 +75,11 @@ public final class DeadLetterStore<F extends Feed> {
     private static final class Slot {
         final Lease lease;
         final String id;
+        final String source;
         State state = State.STORED;
 
-        Slot(Lease lease) {
+        Slot(Lease lease, String source) {
+            this.source = source;
             this.lease = lease;
             this.id = Long.toHexString(lease.message().number());
         }
@@ -93,6 +110,9 @@ public final class DeadLetterStore<F extends Feed> {
 
     /** The window, by id, the oldest first. */
     private final Map<String, Slot> slots = new LinkedHashMap<>();
+
+    /** The sources of the letters that were deleted last, whose duplicates may still be behind the window. */
+    private final SequencedSet<String> deletedSources = new LinkedHashSet<>();
 
     /** Letters up to this time are retried as they enter the window. One that fails again is younger. */
     private long retryUntilMillis;
@@ -135,10 +155,16 @@ public final class DeadLetterStore<F extends Feed> {
 
     private synchronized void offer(List<Lease> leases) {
         removeWithdrawn();
+        Set<String> sources = new HashSet<>();
+        slots.values().forEach(slot -> sources.add(slot.source));
         for (Lease lease : leases) {
-            Slot slot = new Slot(lease);
-            // a client can address any session directly, and a message can be appended twice during a failover
-            if (!lease.message().topic().equals(Feed.APPENDED) || slots.putIfAbsent(slot.id, slot) != null) {
+            // a client can address any session directly
+            boolean isLetter = lease.message().topic().equals(Feed.APPENDED);
+            Slot slot = new Slot(lease, isLetter ? owner.sourceOf(lease.message()) : "");
+            boolean isDuplicate =
+                    !slot.source.isEmpty() && (deletedSources.contains(slot.source) || !sources.add(slot.source));
+            // one append can arrive twice during a failover
+            if (!isLetter || isDuplicate || slots.putIfAbsent(slot.id, slot) != null) {
                 lease.acknowledge();
             } else if (retriesLeft > 0 && lease.message().createdMillis() <= retryUntilMillis) {
                 retriesLeft--;
@@ -195,6 +221,9 @@ public final class DeadLetterStore<F extends Feed> {
     private void delete(Slot slot) {
         slots.remove(slot.id, slot);
         slot.lease.acknowledge();
+        if (!slot.source.isEmpty() && deletedSources.add(slot.source) && deletedSources.size() > MAX_DELETED_SOURCES) {
+            deletedSources.removeFirst();
+        }
     }
 
     /** Retries the letters that are due, and drops those that are too old. The owner calls it about once a second, and when it is woken. */

@@ -1,6 +1,6 @@
 /** The dead-letter store of work queues and bridges. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 package org.rmqtt.api.deadletter;
 
 import org.osgi.annotation.bundle.Export;

@@ -169,7 +169,9 @@ public final class Arrival {
     }
 
     Message raw(QoS qos, boolean retain) {
-        return message(Words.line(remoteTopic).replaceAll("[\\p{Cc}\\p{Cn}\\p{Cs}]", "?"), qos, retain, 0);
+        // a retry may route by this topic
+        String topic = isText(remoteTopic) ? remoteTopic : Topics.replaceControl(Words.line(remoteTopic), '?');
+        return message(topic, qos, retain, 0);
     }
 
     private MessageProperties fromHeaders() {
@@ -204,6 +206,11 @@ public final class Arrival {
     /** Null unless {@link #identify} was called. */
     Identity identity() {
         return identity;
+    }
+
+    /** See {@link Rejection#sourceOf}. */
+    String source() {
+        return identity == null ? "" : Long.toHexString(identity.number());
     }
 
     record Identity(long number, CompletionStage<?> recorded) {}

@@ -110,7 +110,7 @@ final class Bridge implements BridgeControl {
         flow(false);
         deadLetters = QueueLimits.of(settings, "dead_letters").maxMessages() == 0
                 ? null
-                : new BridgeDeadLetters(site, settings.flag("on_every_node"));
+                : new BridgeDeadLetters(site, settings.flag("on_every_node"), plugin.retryRouter(settings));
         site.setDeadLetters(deadLetters == null ? null : deadLetters.store().feed());
         thread.start();
     }

@@ -20,6 +20,7 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
     private static final long READY_SECONDS = 2;
 
     private final Site site;
+    private final RetryRouter router;
     private final DeadLetterStore<Feed> store;
 
     /** The same for all retries of a step, so that none overtakes one that has failed. */
@@ -28,7 +29,8 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
     private long nextStepNanos = System.nanoTime();
     private volatile boolean isWoken;
 
-    BridgeDeadLetters(Site site, boolean onEveryNode) {
+    BridgeDeadLetters(Site site, boolean onEveryNode, RetryRouter router) {
+        this.router = router;
         this.site = site;
         this.inlet = site.deadLetterInlet();
         QueueLimits limits = QueueLimits.of(site.settings(), "dead_letters");
@@ -74,8 +76,13 @@ final class BridgeDeadLetters implements DeadLetterStore.Owner {
     }
 
     @Override
+    public String sourceOf(Message stored) {
+        return Rejection.sourceOf(stored);
+    }
+
+    @Override
     public CompletionStage<?> requeue(WorkQueue.Lease letter) {
-        return inlet.retry(Rejection.decode(letter.message()));
+        return inlet.retry(Rejection.decode(letter.message()), router);
     }
 
     @Override

@@ -117,6 +117,11 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
                 : List.of();
     }
 
+    /** Routes the retries of the messages that a bridge has passed to {@link Inlet#refuseUnmatched}. */
+    protected RetryRouter retryRouter(Table bridge) {
+        return RetryRouter.NONE;
+    }
+
     /** What a preview shows of an outgoing message; it throws what {@link Link#send} would. */
     protected String describe(Table bridge, Parcel parcel) {
         return new String(parcel.payload(), UTF_8);

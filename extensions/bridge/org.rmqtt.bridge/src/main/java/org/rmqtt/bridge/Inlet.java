@@ -141,7 +141,7 @@ public final class Inlet {
                         site.meters().waited(message.createdMillis());
                     });
         } catch (IllegalArgumentException e) {
-            refuse(new Rejection(arrival.raw(qos, retain), true, mapping.entry(), topic, Words.of(e)));
+            refuse(new Rejection(arrival.raw(qos, retain), true, mapping.entry(), topic, Words.of(e)), arrival);
         }
     }
 
@@ -190,21 +190,26 @@ public final class Inlet {
 
     /** A message is of no use. */
     public void refuse(Arrival arrival, String why) {
-        refuse(new Rejection(arrival.raw(QoS.AT_LEAST_ONCE, false), true, -1, "", why));
+        refuse(new Rejection(arrival.raw(QoS.AT_LEAST_ONCE, false), true, -1, "", why), arrival);
     }
 
-    private void refuse(Rejection incoming) {
+    /** No entry matches a message that the other side has queued. It becomes a dead letter, whose retry goes to a {@link RetryRouter}. */
+    public void refuseUnmatched(Arrival arrival, QoS qos, boolean retain) {
+        refuse(new Rejection(arrival.raw(qos, retain), true, -1, "", Router.NO_ENTRY), arrival);
+    }
+
+    private void refuse(Rejection incoming, Arrival arrival) {
         site.meters().add(Meters.Count.REFUSED, 1);
-        deadLetter(incoming);
+        deadLetter(incoming, arrival.source());
     }
 
-    /** Stores a dead letter, and publishes it to {@code dead_letter_topic}. */
-    CompletionStage<Void> deadLetter(Rejection letter) {
+    /** Stores a dead letter with its {@linkplain Rejection#sourceOf source}, and publishes it to {@code dead_letter_topic}. */
+    CompletionStage<Void> deadLetter(Rejection letter, String source) {
         Message message = letter.message();
         site.meters()
                 .complain("a message on topic " + Words.line(message.topic()) + " cannot be delivered: "
                         + letter.reason());
-        CompletableFuture<Void> done = site.deadLetters() == null ? DONE : append(site.deadLetters(), letter);
+        CompletableFuture<Void> done = site.deadLetters() == null ? DONE : append(site.deadLetters(), letter, source);
         String topic = site.settings().text("dead_letter_topic");
         return topic.isEmpty() || topic.equals(message.topic())
                 ? done
@@ -218,12 +223,9 @@ public final class Inlet {
     }
 
     /** Queues an outgoing dead letter again, or publishes an incoming one with the present expressions of its entry. */
-    CompletionStage<Void> retry(Rejection letter) {
+    CompletionStage<Void> retry(Rejection letter, RetryRouter router) {
         if (!letter.isIncoming() && site.feed() != null) {
-            return append(site.feed(), letter);
-        }
-        if (letter.localTopic().isEmpty()) {
-            return deadLetter(letter);
+            return append(site.feed(), letter, "");
         }
         Message message = letter.message();
         Arrival arrival = new Arrival(message.topic(), message.payload(), message.origin());
@@ -231,6 +233,10 @@ public final class Inlet {
                 message.properties(),
                 message.origin().username(),
                 message.origin().remoteAddress());
+        if (letter.localTopic().isEmpty()) {
+            boolean isUnmatched = letter.isIncoming() && letter.entry() < 0;
+            return isUnmatched && router.route(this, arrival, message) ? taken() : deadLetter(letter, "");
+        }
         List<Table> entries = site.settings().tables("entries");
         boolean hasEntry = letter.entry() >= 0 && letter.entry() < entries.size();
         take(
@@ -242,8 +248,8 @@ public final class Inlet {
         return taken();
     }
 
-    private CompletableFuture<Void> append(Feed feed, Rejection letter) {
-        return submit(to -> to.append(feed, letter.encode(site.runtime().nodeId(), BrokerTime.millis())));
+    private CompletableFuture<Void> append(Feed feed, Rejection letter, String source) {
+        return submit(to -> to.append(feed, letter.encode(site.runtime().nodeId(), BrokerTime.millis(), source)));
     }
 
     private CompletableFuture<Void> publish(Message message, Arrival arrival) {

@@ -45,6 +45,14 @@ final class Load {
         return batch != null && batch.isInherited(place);
     }
 
+    /** See {@link Rejection#sourceOf}. A retried dead letter is a new queue entry, with a number of its own. */
+    String sourceOf(Parcel parcel) {
+        long number = batch == null ? 0 : batch.messages().get(parcel.place).number();
+        return number == 0
+                ? ""
+                : Long.toHexString(parcel.queuedMillis) + "-" + Long.toHexString(number) + "-" + parcel.route();
+    }
+
     boolean isWithdrawn() {
         return batch != null && batch.isWithdrawn();
     }

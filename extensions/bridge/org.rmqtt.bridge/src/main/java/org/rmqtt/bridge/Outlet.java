@@ -517,7 +517,8 @@ final class Outlet {
         } else if (parcel.load.move(parcel, from, Stage.STORING)) {
             Inlet connection = site.inlet();
             site.deadLetterInlet()
-                    .deadLetter(Rejection.outgoing(parcel.published, parcel.route(), reason))
+                    .deadLetter(
+                            Rejection.outgoing(parcel.published, parcel.route(), reason), parcel.load.sourceOf(parcel))
                     .whenComplete((stored, failure) -> {
                         if (failure == null) {
                             settle(parcel, Meters.Count.REFUSED);

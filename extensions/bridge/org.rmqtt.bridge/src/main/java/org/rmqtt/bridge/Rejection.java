@@ -20,6 +20,7 @@ import org.rmqtt.api.time.BrokerTime;
  */
 record Rejection(Message message, boolean isIncoming, int entry, String localTopic, String reason) {
     private static final int PROPERTIES = 4;
+    private static final int SOURCE_FIELD = 9;
 
     /** Longer ones are invalid anyway, and might not fit in a property. */
     private static final int MAX_LOCAL_TOPIC = 16_384;
@@ -33,8 +34,12 @@ record Rejection(Message message, boolean isIncoming, int entry, String localTop
         return new Rejection(message, false, entry, "", reason);
     }
 
-    /** The stored form, as a message that a node creates now. */
-    Message encode(long node, long nowMillis) {
+    /**
+     * The stored form, as a message that a node creates now.
+     *
+     * @param source see {@link #sourceOf}; it has no spaces
+     */
+    Message encode(long node, long nowMillis, String source) {
         MessageProperties properties = message.properties();
         Origin origin = message.origin();
         String fields = String.join(
@@ -49,7 +54,7 @@ record Rejection(Message message, boolean isIncoming, int entry, String localTop
                 Long.toString(message.createdMillis()),
                 Long.toString(message.number()));
         List<UserProperty> users = new ArrayList<>(List.of(
-                new UserProperty("dead-letter", fields),
+                new UserProperty("dead-letter", source.isEmpty() ? fields : fields + " " + source),
                 new UserProperty("topic", message.topic()),
                 new UserProperty("local-topic", localTopic),
                 new UserProperty("reason", reason)));
@@ -62,6 +67,12 @@ record Rejection(Message message, boolean isIncoming, int entry, String localTop
                 with(properties, MessageProperties.NO_EXPIRY, users),
                 with(origin, Origin.Kind.SYSTEM, node),
                 nowMillis);
+    }
+
+    /** Identifies the queue entry or the incoming QoS 2 message that a stored letter was made from; empty if that is unknown. */
+    static String sourceOf(Message stored) {
+        String[] fields = stored.properties().userProperties().get(0).value().split(" ", -1);
+        return fields.length > SOURCE_FIELD ? fields[SOURCE_FIELD] : "";
     }
 
     static Rejection decode(Message stored) {

@@ -14,7 +14,7 @@ final class Router {
     /** That of a parcel which becomes a dead letter without being sent. */
     private static final Route NO_ROUTE = new Route("#", false, 0, false);
 
-    private static final String NO_ENTRY = "no entry of the bridge matches its topic";
+    static final String NO_ENTRY = "no entry of the bridge matches its topic";
     private static final String INHERITED = "it was queued for a removed bridge with the same name";
 
     private final List<Route> routes;

@@ -330,8 +330,8 @@ class FailurePolicyTest {
 
         bridge.rejects = message -> false;
         bridge.feed.add(bridge.store.waiting().get(0));
-        bridge.feed.add(
-                Rejection.outgoing(letter.message().withTopic("gone"), 1, "no").encode(1, System.currentTimeMillis()));
+        bridge.feed.add(Rejection.outgoing(letter.message().withTopic("gone"), 1, "no")
+                .encode(1, System.currentTimeMillis(), ""));
         bridge.run(SECOND);
 
         assertThat(bridge.written).containsExactly("m", "bad");

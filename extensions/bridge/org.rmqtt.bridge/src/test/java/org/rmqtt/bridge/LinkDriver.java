@@ -21,6 +21,7 @@ public final class LinkDriver {
     public final Site site;
     public final List<Message> received = new ArrayList<>();
     public final List<Message> deadLetters = new ArrayList<>();
+    private final List<Rejection> rejections = new ArrayList<>();
     private final ModelFeed feed;
     private final Outlet outlet;
     private boolean isWoken;
@@ -57,6 +58,16 @@ public final class LinkDriver {
         feed.add(message);
     }
 
+    /** Retries the incoming dead letters. */
+    public void retryDeadLetters(RetryRouter router) {
+        List<Rejection> due = List.copyOf(rejections);
+        rejections.clear();
+        deadLetters.clear();
+        for (Rejection letter : due) {
+            var unused = site.inlet().retry(letter, router);
+        }
+    }
+
     /** Whether the thread of the bridge would wake up early. */
     public boolean isWoken() {
         feed.offerTo(outlet::offer);
@@ -80,7 +91,8 @@ public final class LinkDriver {
     private final class Recorder implements Publisher {
         @Override
         public CompletionStage<Void> append(Feed target, Message message) {
-            deadLetters.add(Rejection.decode(message).message());
+            rejections.add(Rejection.decode(message));
+            deadLetters.add(rejections.getLast().message());
             return CompletableFuture.completedFuture(null);
         }
 

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -87,6 +88,7 @@ final class ModelBridge {
     private final Site site;
     private final Link link;
     private final Deque<Parcel> inFlight = new ArrayDeque<>();
+    private Consumer<Feed.Batch> storeReader = batch -> {};
     private boolean isWoken;
     private long number;
     private long limitedUntil;
@@ -101,7 +103,11 @@ final class ModelBridge {
         BrokerRuntime runtime = (BrokerRuntime) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {BrokerRuntime.class},
-                (proxy, method, arguments) -> method.getName().equals("nodeId") ? 1L : new Appender());
+                (proxy, method, arguments) -> switch (method.getName()) {
+                    case "nodeId" -> 1L;
+                    case "feed" -> openStore(arguments[1]);
+                    default -> new Appender();
+                });
         site = new Site(null, runtime, "model-egress-x", settings, new Meters("model"), () -> isWoken = true);
         site.setFeed(feed);
         site.setDeadLetters(store);
@@ -134,6 +140,25 @@ final class ModelBridge {
         return store.waiting().stream()
                 .map(stored -> text(Rejection.decode(stored).message()))
                 .toList();
+    }
+
+    @SuppressWarnings("unchecked")
+    private Feed openStore(Object reader) {
+        storeReader = (Consumer<Feed.Batch>) reader;
+        return store;
+    }
+
+    BridgeDeadLetters openDeadLetters() {
+        return new BridgeDeadLetters(site, false, RetryRouter.NONE);
+    }
+
+    /** Moves all dead letters back to the queue. */
+    void retry(BridgeDeadLetters letters) {
+        letters.store().retry("");
+        for (long left = letters.store().count(); left > 0; left--) {
+            store.offerTo(storeReader);
+            letters.store().step();
+        }
     }
 
     /** Does what the thread of a bridge does, for some virtual time. */
@@ -285,7 +310,7 @@ final class ModelBridge {
             if (failsToStore.getAsBoolean()) {
                 return CompletableFuture.failedFuture(new IllegalStateException("no quorum"));
             }
-            ((ModelFeed) target).add(message);
+            ((ModelFeed) target).add(message.withNumber(++number));
             CompletableFuture<Void> append = storeConfirmation.copy();
             appends.add(append);
             return append;

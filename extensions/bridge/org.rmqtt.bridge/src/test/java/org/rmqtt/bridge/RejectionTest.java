@@ -30,16 +30,18 @@ class RejectionTest {
                 -99);
         Rejection letter = new Rejection(message, true, 2, "local", "two\nlines");
 
-        Message stored = letter.encode(7, 5678);
+        Message stored = letter.encode(7, 5678, "source");
 
         assertThat(stored.properties().userProperties())
                 .containsExactly(
-                        new UserProperty("dead-letter", "in 2 2 true 60 LASTWILL 3 1234 -99"),
+                        new UserProperty("dead-letter", "in 2 2 true 60 LASTWILL 3 1234 -99 source"),
                         new UserProperty("topic", "a b/c"),
                         new UserProperty("local-topic", "local"),
                         new UserProperty("reason", "two lines"),
                         new UserProperty("dead-letter", "forged"));
         assertThat(stored.properties().hasExpiry()).isFalse();
         assertThat(Rejection.decode(stored)).usingRecursiveComparison().isEqualTo(letter);
+        assertThat(Rejection.sourceOf(stored)).isEqualTo("source");
+        assertThat(Rejection.sourceOf(letter.encode(7, 5678, ""))).isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Mapping;
@@ -50,6 +51,15 @@ record InRule(
 
     boolean matches(String remoteTopic) {
         return Topics.matches(filter.filter(), remoteTopic) && !TopicMap.isShadowed(shadows, remoteTopic);
+    }
+
+    boolean accepts(byte[] payload) {
+        return takesEmpty || payload.length > 0;
+    }
+
+    /** The QoS of the local message. */
+    QoS qosFor(QoS received) {
+        return localQos == null ? received.min(QoS.of(qos)) : QoS.of(localQos);
     }
 
     /** Whether a subscription to this brings all that another rule wants. */

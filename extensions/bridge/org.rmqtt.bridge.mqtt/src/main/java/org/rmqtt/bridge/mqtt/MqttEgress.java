@@ -16,6 +16,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.RetryRouter;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Trail;
@@ -44,6 +45,11 @@ public final class MqttEgress extends BridgePlugin implements PublishInterceptor
     @Override
     protected List<Route> routes(Table bridge) {
         return OutRule.of(bridge, true).stream().map(OutRule::route).toList();
+    }
+
+    @Override
+    protected RetryRouter retryRouter(Table bridge) {
+        return new InRuleRouter(bridge, false);
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.RetryRouter;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
 
@@ -41,6 +42,11 @@ public final class MqttIngress extends BridgePlugin implements BrokerListener {
     @Override
     protected List<Route> routes(Table bridge) {
         return OutRule.of(bridge, false).stream().map(OutRule::route).toList();
+    }
+
+    @Override
+    protected RetryRouter retryRouter(Table bridge) {
+        return new InRuleRouter(bridge, true);
     }
 
     @Override

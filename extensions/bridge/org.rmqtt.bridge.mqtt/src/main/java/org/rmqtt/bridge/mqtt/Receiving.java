@@ -324,8 +324,11 @@ final class Receiving implements HeldMessages.Receiver {
         }
     }
 
-    /** Each rule publishes its own message. They differ in the upper half of their numbers, so that each rule has a sequence. */
+    /** Each rule publishes its own message. They differ in the upper half of their numbers, so that each rule has a sequence. The rule is null for a message that matches none. */
     private long numberFor(InRule rule, long number) {
+        if (rule == null) {
+            return number;
+        }
         int hash = rule.filter().text().hashCode();
         for (InRule earlier : carriers.keySet()) {
             if (earlier == rule) {
@@ -346,13 +349,19 @@ final class Receiving implements HeldMessages.Receiver {
         ids.removeIf(id -> carriers.values().stream().noneMatch(rule -> id.equals(rule.subscriptionId())));
         Arrival arrival = inlet.arrival(topic, ByteBufUtil.getBytes(packet.payload()), clientId);
         arrival.byMqtt(Packets.of(properties), settings.has("username") ? settings.text("username") : null, server);
-        if (handler != null && !hasRuleFor(topic)) {
-            inlet.countFiltered();
+        if (!hasRuleFor(topic)) {
+            // narrowing a link revokes a permission
+            if (handler != null || qos == QoS.AT_MOST_ONCE) {
+                inlet.countFiltered();
+            } else {
+                prepare.accept(arrival, null);
+                inlet.refuseUnmatched(arrival, qos, packet.fixedHeader().isRetain());
+            }
         }
         carriers.forEach((rule, carrier) -> {
             if (rule.matches(topic)
                     && (ids.isEmpty() || ids.contains(carrier.subscriptionId()))
-                    && (rule.takesEmpty() || arrival.payload().length > 0)) {
+                    && rule.accepts(arrival.payload())) {
                 prepare.accept(arrival, rule);
                 take(
                         arrival,
@@ -378,7 +387,7 @@ final class Receiving implements HeldMessages.Receiver {
     /** Before the first SUBACK, a superseded message is one that the session had queued: subscribers get it, but it is not retained. */
     private void take(Arrival arrival, InRule rule, String remoteTopic, QoS qos, boolean retain) {
         String topic = rule.topic().apply(remoteTopic);
-        QoS localQos = rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos());
+        QoS localQos = rule.qosFor(qos);
         if (!retain || (handler != null && !handler.retainsIncoming(topic))) {
             inlet.take(arrival, rule.mapping(), topic, localQos, false, change);
             return;
