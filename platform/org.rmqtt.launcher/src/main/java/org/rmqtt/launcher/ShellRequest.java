@@ -42,7 +42,7 @@ record ShellRequest(String command, String options) implements ToolRequest {
         Path file = dataDir.resolve("shell");
         if (!Files.isReadable(file)) {
             err.println("rmqttd: no node with an enabled shell is running on the data directory " + dataDir
-                    + ", or the file 'shell' in it is not readable");
+                    + ", or the file 'shell' in it is not readable; select the node with --data-dir");
             return FAILED;
         }
         List<String> lines = Files.readAllLines(file);

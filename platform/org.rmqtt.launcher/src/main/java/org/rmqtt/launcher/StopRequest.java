@@ -15,7 +15,8 @@ record StopRequest() implements ToolRequest {
                 return status;
             }
         } catch (ConnectException e) {
-            throw new IOException("no node is running on the data directory " + dataDir, e);
+            throw new IOException(
+                    "no node is running on the data directory " + dataDir + "; select one with --data-dir", e);
         } catch (IOException closedByTheShutdown) {
             // the lock shows whether the node stops
         }
