@@ -7,7 +7,6 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
-import org.rmqtt.core.session.LastConnects;
 import org.rmqtt.core.session.Presence;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
@@ -94,7 +93,7 @@ public final class StateInstaller {
     public static void adopt(ClientRecord client, Session session) {
         session.rebase(client.epoch());
         int subscriptions = client.subscriptions().size();
-        int maxQueue = LastConnects.maxQueue(client);
+        int maxQueue = client.maxQueue();
         session.loop().execute(() -> session.replicated(subscriptions, maxQueue));
     }
 }

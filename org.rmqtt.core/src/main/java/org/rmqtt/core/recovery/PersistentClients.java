@@ -254,7 +254,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
             kept.put(each, earlier.useSubscription(each.text()));
         }
         clients.put(client.clientId(), kept);
-        if (before.proto().getOnline()) {
+        if (before.proto().getOnline() || before.proto().getMaxQueue() != client.maxQueue()) {
             write(kept, client);
         }
     }

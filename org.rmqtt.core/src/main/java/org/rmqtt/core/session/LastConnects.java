@@ -20,19 +20,7 @@ import org.rmqtt.wire.LastConnectProto;
 public final class LastConnects {
     private static final InetSocketAddress UNKNOWN_ADDRESS = new InetSocketAddress("0.0.0.0", 0);
 
-    /** The default of {@code max_mqueue_len} in earlier releases, which stored it with each session. */
-    private static final int FORMER_MAX_QUEUE = 1000;
-
     private LastConnects() {}
-
-    /** How many messages may be queued for a client until it connects again. The default of an earlier release is no limit that anybody has set. */
-    public static int maxQueue(ClientRecord record) {
-        boolean isFormerDefault = record.maxQueue() == FORMER_MAX_QUEUE
-                && record.expirySeconds() > 0
-                && SessionKind.of(record.clientId()) == SessionKind.Client.ORDINARY
-                && !record.lastConnect().proto().getMaxQueueExplicit();
-        return isFormerDefault ? Integer.MAX_VALUE : record.maxQueue();
-    }
 
     /** What is stored of a CONNECT. It has no password, token claims or certificate. */
     public static LastConnect of(

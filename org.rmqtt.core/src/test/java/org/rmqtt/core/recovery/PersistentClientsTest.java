@@ -30,6 +30,8 @@ import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.Obligation;
 import org.rmqtt.state.StateObserver;
+import org.rmqtt.wire.KeptClientProto;
+import org.rmqtt.wire.KeptProto;
 
 /** What a node alone knows of its clients after a crash is what it knew at the last write. */
 class PersistentClientsTest {
@@ -207,6 +209,36 @@ class PersistentClientsTest {
                 client.subscription("x/+").options());
         assertTrue(session > 0);
         assertEquals(session, after.kept.sessionOf("a", client.epoch()), "the number is the same after a restart");
+    }
+
+    @Test
+    void theLiftedQueueLimitOfAnEarlierReleaseIsPersistedForARollback() throws IOException {
+        KeptProto earlier = KeptProto.newBuilder()
+                .setClient(KeptClientProto.newBuilder()
+                        .setClientId("a")
+                        .setSinceMillis(now[0])
+                        .setExpirySeconds(60)
+                        .setMaxQueue(1000))
+                .build();
+        MemoryJournal old = new MemoryJournal();
+        restart(old);
+        long session = old.append(earlier::toByteArray);
+        old.write();
+
+        MemoryJournal journal = old.crash();
+        restart(journal);
+        journal.write();
+
+        assertEquals(
+                List.of(earlier.getClient().toBuilder()
+                        .setSession(session)
+                        .setMaxQueue(Integer.MAX_VALUE)
+                        .build()),
+                journal.kept().values().stream()
+                        .map(MemoryJournal::parse)
+                        .filter(KeptProto::hasClient)
+                        .map(KeptProto::getClient)
+                        .toList());
     }
 
     @Test

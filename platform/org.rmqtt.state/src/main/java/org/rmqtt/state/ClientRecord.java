@@ -2,11 +2,15 @@ package org.rmqtt.state;
 
 import java.util.Collection;
 import java.util.List;
+import org.rmqtt.api.link.LinkIds;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.Will;
 
 /** What all nodes know of one client. Written by the applier only. */
 public final class ClientRecord {
+    /** The default of {@code max_mqueue_len} in earlier releases, which stored it with each session. */
+    private static final int FORMER_MAX_QUEUE = 1000;
+
     private final String clientId;
     private volatile SubscriptionSet subscriptions;
     volatile long routesIndex;
@@ -86,9 +90,17 @@ public final class ClientRecord {
         return expirySeconds;
     }
 
-    /** How many messages may wait for the client. */
+    /**
+     * How many messages may be queued for the client until it connects again. The default of an earlier release is no limit that anybody has
+     * set. This value is the one to persist: after a rollback, that release would cut the backlog to the stored limit.
+     */
     public int maxQueue() {
-        return maxQueue;
+        boolean isFormerDefault = maxQueue == FORMER_MAX_QUEUE
+                && expirySeconds > 0
+                && !InnerIds.isReserved(clientId)
+                && !LinkIds.isLink(clientId)
+                && !lastConnect.proto().getMaxQueueExplicit();
+        return isFormerDefault ? Integer.MAX_VALUE : maxQueue;
     }
 
     /** When the record changed between online and offline, wall clock milliseconds; any thread. */

@@ -176,7 +176,7 @@ public final class StateImage implements AutoCloseable {
                 .setLastNumber(client.lastNumber)
                 .setOnline(client.online)
                 .setExpirySeconds(client.expirySeconds)
-                .setMaxQueue(client.maxQueue)
+                .setMaxQueue(client.maxQueue())
                 .setConnectionNumber(client.connectionNumber)
                 .setTimeMillis(client.timeMillis);
         addReply(proto, client.claimReply);

@@ -1,23 +1,21 @@
-package org.rmqtt.core.session;
+package org.rmqtt.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.rmqtt.state.BrokerState;
-import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
-import org.rmqtt.state.CommandReply;
-import org.rmqtt.state.LastConnect;
-import org.rmqtt.state.Ownership;
-import org.rmqtt.state.StateObserver;
 import org.rmqtt.wire.LastConnectProto;
 
-class LastConnectsTest {
+class FormerQueueLimitTest {
     @ParameterizedTest
     @CsvSource({"1000, false, 2147483647", "1000, true, 1000", "999, false, 999"})
-    void onlyTheDefaultLimitOfAnEarlierReleaseIsLifted(int stored, boolean isExplicit, int expected) {
+    void onlyTheDefaultLimitOfAnEarlierReleaseIsLifted(int stored, boolean isExplicit, int expected)
+            throws IOException {
         LastConnect last = LastConnect.of(LastConnectProto.newBuilder()
                 .setListener("tcp.external")
                 .setMaxQueueExplicit(isExplicit)
@@ -30,6 +28,15 @@ class LastConnectsTest {
                 new Command.Import(
                         node, "pump", 1, false, 0, 60, null, 0, List.of(), false, stored, 0, Ownership.NONE, last, 0));
 
-        assertThat(LastConnects.maxQueue(state.client("pump"))).isEqualTo(expected);
+        assertThat(state.client("pump").maxQueue()).isEqualTo(expected);
+
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        try (StateImage image = state.capture()) {
+            image.writeTo(snapshot);
+        }
+        BrokerState read = BrokerState.read(new ByteArrayInputStream(snapshot.toByteArray()), new StateObserver() {});
+        assertThat(read.client("pump").maxQueue)
+                .as("what the previous release reads")
+                .isEqualTo(expected);
     }
 }
