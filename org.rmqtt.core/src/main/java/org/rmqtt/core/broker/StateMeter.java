@@ -64,7 +64,10 @@ final class StateMeter implements StateBudget.Usage {
         MemoryBudget memory = broker.memory();
         NodeJournal node = broker.nodeDelivery().journal();
         JournalAttachment journal = node.current();
-        index = journal == null ? 0 : journal.indexWeight(node.isReplicated());
+        index = journal == null
+                ? 0
+                : StateWeight.index(journal.indexWeight(StateWeight.JOURNAL_RECORD), node.isReplicated())
+                        + journal.indexBytes();
         node.setIndexFull(isIndexFull());
         memory.state().sampleFill();
         long before = memory.limit();

@@ -11,7 +11,6 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.journal.SummaryVisitor;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.limits.memory.StateWeight;
 
 /**
  * One storage, from its recovery until another one replaces it, across restarts of its plug-in. Record numbers are valid only in their
@@ -140,11 +139,10 @@ public final class JournalAttachment implements Journal {
         packedWeight.add(weight);
     }
 
-    /** The client state that the indexes of all records are charged. */
-    public long indexWeight(boolean isReplicated) {
+    /** The weight of the core's indexes of all records, given that of a record that is not packed. */
+    public long indexWeight(int recordWeight) {
         long others = Math.max(0, records() - packedRecords.sum() - payloads.size());
-        long weight = others * StateWeight.JOURNAL_RECORD + packedWeight.sum() + payloads.weight();
-        return StateWeight.index(weight, isReplicated) + indexBytes();
+        return others * recordWeight + packedWeight.sum() + payloads.weight();
     }
 
     @Override

@@ -74,7 +74,8 @@ class InboxScanTest {
         }
         assertThat(records.all()).extracting(RecordRef::number).containsExactly(10_000L);
         queue.drop(1);
-        assertThat(process.node.current().indexWeight(false)).isEqualTo(StateWeight.JOURNAL_RECORD);
+        assertThat(process.node.current().indexWeight(StateWeight.JOURNAL_RECORD))
+                .isEqualTo(StateWeight.JOURNAL_RECORD);
     }
 
     /** Returns the location of a record that repeats the number of another. */

@@ -16,6 +16,7 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.MessageHeader;
+import org.rmqtt.core.limits.memory.StateWeight;
 import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.wire.KeptProto;
 
@@ -79,7 +80,8 @@ class LongQueueHeapTest {
 
         assertThat(queues.stream().mapToInt(EvictedQueue::size).sum()).isEqualTo(ENTRIES);
         assertThat(peak).isLessThan(backlog.maxBytesPerEntry * ENTRIES + SLACK_BYTES);
-        assertThat(journal.indexWeight(false)).isBetween(peak - SLACK_BYTES, 2 * backlog.maxBytesPerEntry * ENTRIES);
+        assertThat(journal.indexWeight(StateWeight.JOURNAL_RECORD))
+                .isBetween(peak - SLACK_BYTES, 2 * backlog.maxBytesPerEntry * ENTRIES);
     }
 
     private static long liveHeap() {
