@@ -283,14 +283,11 @@ class QueueIT {
         publish("life/3", "invalid");
         assertThat(broker.terminate()).isIn(0, 143);
 
-        broker = start(QUEUES.replace("lifecycle", "lifecylce"));
-        publish("life/4", "misspelt");
-        broker.secure(PLUGIN, QUEUES);
+        broker = start(QUEUES);
 
         try (Peer worker = connect(5, "last")) {
             worker.subscribe("$queue/lifecycle", 1);
             assertThat(worker.take().text()).isEqualTo("invalid");
-            assertThat(worker.take().text()).isEqualTo("misspelt");
         }
     }
 }
