@@ -3,6 +3,7 @@ package org.rmqtt.cluster.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -89,7 +90,7 @@ final class LoneFollower implements AutoCloseable {
                 .build();
         server.start();
         log = server.getDivision(group).getRaftLog();
-        channel = NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
+        channel = NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port))
                 .usePlaintext()
                 .build();
     }

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.rmqtt.api.broker.SpaceView.Store;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.NodeJournal;
@@ -78,8 +77,8 @@ final class SessionEviction {
         }
         isRunning = true;
         ExecutorService thread = broker.env().newExecutor("rmqtt-space", 1);
-        CompletableFuture.supplyAsync(() -> select(thread), thread)
-                .thenCompose(Function.identity())
+        CompletableFuture.completedFuture(thread)
+                .thenComposeAsync(this::select, thread)
                 .thenCompose(selected -> evict(selected, thread))
                 .thenAccept(evicted -> finish(evicted, thread))
                 .exceptionally(failure -> {
