@@ -532,25 +532,29 @@ class TenantsIT {
         api.await("/metrics/1", answer -> answer.text().matches("(?s).*\"client.throttled\":[1-9].*"));
     }
 
-    /** Sends a retained message to a local topic of tenant a. A will is published when its connection is closed. */
-    private void send(Entry entry, String topic) throws Exception {
+    /** Sends a retained message to a local topic of tenant a. A will is published when its connection is closed. False if it is refused. */
+    private boolean send(Entry entry, String topic) throws Exception {
         String id = "sender" + peers.size();
         switch (entry) {
             case TRUSTED_HTTP_API, TRUSTED_DELAYED_HTTP_API -> {
                 String mounted = entry.prefix + "$tenant/" + a + "/" + topic;
-                new Api(broker)
-                        .post("/mqtt/publish", json("{'topic': '" + mounted + "', 'payload': 'm', 'retain': true}"));
+                return new Api(broker)
+                                .post(
+                                        "/mqtt/publish",
+                                        json("{'topic': '" + mounted + "', 'payload': 'm', 'retain': true}"))
+                                .status()
+                        == 200;
             }
             case TRUSTED_REPUBLISH -> connect(of(a, id)).publish(entry.prefix + topic, 1, "m");
             case TRUSTED_INGRESS_BRIDGE -> connect(Peer.of(5, id)).publish(a + "/" + topic, 1, "m");
             default -> {
-                if (entry.isWill()) {
-                    withWills.add(connect(of(a, id).will(entry.prefix + topic, "m", 1, true)));
-                } else {
-                    publish(entry, connect(of(a, id)), topic);
+                if (!entry.isWill()) {
+                    return publish(entry, connect(of(a, id)), topic) < 0x80;
                 }
+                withWills.add(connect(of(a, id).will(entry.prefix + topic, "m", 1, true)));
             }
         }
+        return true;
     }
 
     private static int publish(Entry entry, Peer client, String topic) throws IOException {
@@ -626,20 +630,26 @@ class TenantsIT {
         Peer observer = observerNearTheQuota();
         observer.subscribe("in/+/ok", 1);
 
-        send(entry, "in/1/ok");
-        send(entry, "in/2/ok");
+        assertThat(send(entry, "in/1/ok")).isTrue();
+        // the quota cannot refuse what is published later or by a bridge, and then only does not retain it
+        List<String> accepted = send(entry, "in/2/ok") ? List.of("in/1/ok=m", "in/2/ok=m") : List.of("in/1/ok=m");
         for (Peer peer : withWills) {
             peer.close();
         }
 
         List<String> delivered = new ArrayList<>();
-        while (delivered.size() < 2) {
-            Stream.of(next(observer)).filter(each -> each.endsWith("=m")).forEach(delivered::add);
+        while (delivered.size() < accepted.size()) {
+            delivered.add(nextWithPayload(observer));
         }
-        assertThat(delivered).containsExactlyInAnyOrder("in/1/ok=m", "in/2/ok=m");
+        assertThat(delivered).containsExactlyInAnyOrderElementsOf(accepted);
         observer.subscribe("in/+/ok", 1);
-        assertThat(next(observer)).isEqualTo(delivered.get(0));
+        assertThat(nextWithPayload(observer)).isEqualTo(delivered.get(0));
         observer.expectNothing();
+    }
+
+    private static String nextWithPayload(Peer peer) throws Exception {
+        String message = next(peer);
+        return message.endsWith("=") ? nextWithPayload(peer) : message;
     }
 
     @Test
