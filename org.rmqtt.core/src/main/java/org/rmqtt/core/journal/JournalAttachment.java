@@ -145,6 +145,15 @@ public final class JournalAttachment implements Journal {
         return others * recordWeight + packedWeight.sum() + payloads.weight();
     }
 
+    /** The part of the payload index that so many entries account for, if they refer to payloads as often as others do. */
+    public long payloadWeightOf(long entries) {
+        if (entries == 0) {
+            return 0;
+        }
+        long allEntries = Math.max(entries, records() - payloads.size());
+        return (long) ((double) entries / allEntries * payloads.weight());
+    }
+
     @Override
     public long restoredMillis() {
         return journal.restoredMillis();

@@ -100,8 +100,8 @@ final class QueueLimit {
         if (!session().inbox().isPersistent() || !persistence().journal().node().isOn()) {
             return FullMarker.NO_EXCESS;
         }
-        double messages = (double) SessionSpace.storedMessages(session());
-        double bytes = (double) SessionSpace.journalBytes(session());
+        double messages = (double) SessionSpace.queuedMessages(session());
+        double bytes = (double) SessionSpace.queuedBytes(session());
         if (limitMessages < 0) {
             // after a restart or failover, it may be far above its limit already
             double usage = Math.max(1, outbound.queuePolicy().usage());

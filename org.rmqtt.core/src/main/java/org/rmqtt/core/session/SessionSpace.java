@@ -1,8 +1,10 @@
 package org.rmqtt.core.session;
 
+import java.util.List;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.broker.SpaceView.Store;
 import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.limits.capacity.ClusterCapacity;
 import org.rmqtt.core.limits.capacity.StoreUsage;
@@ -26,17 +28,39 @@ public final class SessionSpace {
 
     private SessionSpace() {}
 
-    /** The queued and leased messages of a persistent session. */
+    /** The queued, leased and in-flight messages of a persistent session. Scans the in-flight window. */
     public static long storedMessages(Session session) {
+        return queuedMessages(session) + storedInflight(session).size();
+    }
+
+    /** Their size in the journal. A message for several sessions counts for each, since each keeps it there. */
+    public static long journalBytes(Session session) {
+        return queuedBytes(session)
+                + storedInflight(session).stream()
+                        .mapToLong(sent -> (long) RECORD_BYTES + FeedQueue.bytesOf(sent.message))
+                        .sum();
+    }
+
+    private static List<Inflight> storedInflight(Session session) {
+        return session.outbound().inflight() == 0
+                ? List.of()
+                : session.outbound()
+                        .inflightMessages()
+                        .window()
+                        .inOrder(sent -> sent.stored != null && sent.message != null);
+    }
+
+    /** Only the queued and leased messages, which are what grows. Cheap enough to read for each queued message. */
+    static long queuedMessages(Session session) {
         LeaseWindow leases = leases(session);
         return session.inbox().isPersistent()
                 ? (long) session.outbound().queue().acknowledgedSize() + (leases == null ? 0 : leases.size())
                 : 0;
     }
 
-    /** Their size in the journal. A message for several sessions counts for each, since each keeps it there. */
-    public static long journalBytes(Session session) {
-        long messages = storedMessages(session);
+    /** Their size in the journal. */
+    static long queuedBytes(Session session) {
+        long messages = queuedMessages(session);
         LeaseWindow leases = leases(session);
         return messages == 0
                 ? 0
@@ -45,13 +69,16 @@ public final class SessionSpace {
                         + (leases == null ? 0 : leases.bytes());
     }
 
-    /** The size of their index, which is client state. */
+    /** The size of the queue's index, which is client state. */
     public static long indexBytes(Session session) {
         InboxLog log = session.inbox().log();
-        return log == null || journal(session).current() == null
+        JournalAttachment journal = journal(session).current();
+        return log == null || journal == null
                 ? 0
-                : StateWeight.index(log.records().indexWeight(), session.isReplicated())
-                        + journalBytes(session) / JOURNAL_BYTES_PER_INDEX_BYTE;
+                : StateWeight.index(
+                                log.records().indexWeight() + journal.payloadWeightOf(queuedMessages(session)),
+                                session.isReplicated())
+                        + queuedBytes(session) / JOURNAL_BYTES_PER_INDEX_BYTE;
     }
 
     /** Its other client state. */
@@ -81,12 +108,12 @@ public final class SessionSpace {
 
     /** Whether the queue is a large owner of a store that is in its last tenth, so that its publishers must be rejected. */
     static boolean isQueueTooLarge(Session session) {
-        if (storedMessages(session) == 0) {
+        if (queuedMessages(session) == 0) {
             return false;
         }
         StoreUsage disk = journal(session).usage();
         StoreUsage state = memory(session).state().sampledFill();
-        return (disk.isLarge(journalBytes(session)) && (isClosed(disk, session) || hasFollowerInReserve(session)))
+        return (disk.isLarge(queuedBytes(session)) && (isClosed(disk, session) || hasFollowerInReserve(session)))
                 || (isClosed(state, session) && state.isLarge(indexBytes(session)));
     }
 

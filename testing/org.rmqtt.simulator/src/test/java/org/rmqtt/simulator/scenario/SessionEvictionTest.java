@@ -97,6 +97,18 @@ class SessionEvictionTest extends ClusterScenario {
     }
 
     @Test
+    void sessionsWhoseMessagesAreAllInFlightAreEvictedToo() {
+        start(1, AGE);
+        for (int i = 0; i < 150; i++) {
+            SimClient page = subscriber("page" + i, "t/" + i, 1);
+            page.acknowledgeManually(message -> {});
+            assertThat(accepts("t/" + i)).as("message %d", i).isTrue();
+            page.disconnect();
+        }
+        assertThat(drops("page0")).extracting(DropView.Cause::reason).containsExactly("session evicted");
+    }
+
+    @Test
     void aFullFollowerEvictsTheSessionsOfItsPrimary() {
         start(2, AGE);
         cluster.node(1).setQuota(10 * QUOTA);

@@ -389,10 +389,14 @@ class SpaceTest extends BroadcastScenario {
         untilRefused(i -> subscribes(1, "gateway", i + "/a".repeat(30))
                 && !broker(1).memory().state().fill().isAbove(75));
         SimClient clock = publisher("clock", 1);
+        // the index grows with the bytes of a queue, and hardly with its length
         untilRefused(i -> {
             cluster.scheduler().runFor(10);
-            return accepts(clock, "ticks", false, 0);
+            return accepts(clock, "ticks", false, SIZE);
         });
+        assertThat(broker(1).nodeDelivery().journal().usage().isNearReserve()).isFalse();
+        assertThat(view(1, Store.STATE).owners())
+                .anyMatch(share -> share.isLarge() && share.owner().name().equals("laptop"));
         offline("backend", "orders", 1);
         assertThat(accepts(clock, "orders", false, 0)).isTrue();
     }
