@@ -25,6 +25,10 @@ final class QueueOverflows {
     }
 
     private boolean mayHaveDropped(SimClient subscriber, ClientHistory.Publication sent) {
+        timeline.sampleCounters();
+        if (!timeline.has(Timeline.Event.QUEUE_DROP, Timeline.ANY_NODE, sent.sentMillis(), timeline.now())) {
+            return false;
+        }
         List<Publication> notOlder = workload.clients().stream()
                 .flatMap(client -> client.publications().stream())
                 .filter(other -> other.message().topic().startsWith("t/")
@@ -36,7 +40,6 @@ final class QueueOverflows {
                 .filter(other -> other.sentMillis() <= overtaken)
                 .mapToInt(Publication::transmissions)
                 .sum();
-        timeline.sampleCounters();
         return mostQueued > subscriber.maxQueued()
                 && timeline.has(Timeline.Event.QUEUE_DROP, Timeline.ANY_NODE, sent.sentMillis(), overtaken);
     }

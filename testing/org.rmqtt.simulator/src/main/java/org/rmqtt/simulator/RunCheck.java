@@ -1,6 +1,5 @@
 package org.rmqtt.simulator;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.rmqtt.simulator.kernel.Scheduler;
@@ -56,40 +55,41 @@ final class RunCheck {
     /** Starts all nodes, lets them finish, and checks the history. */
     void judge() {
         History history = history();
-        for (long millis : List.of(POLL_MILLIS, GRACE_MILLIS)) {
-            finish(
-                    () -> {
-                        cluster.nodes().forEach(SimNode::start);
-                        Optional<String> ofBacklog = backlog.flatMap(BacklogWorkload::unfinished);
-                        return history.unfinished()
-                                .or(() -> ofBacklog)
-                                .or(workload::rivalry)
-                                .or(this::divergence)
-                                .or(() -> presence.violation(workload.clients()));
-                    },
-                    millis,
-                    history);
-        }
+        Supplier<Optional<String>> unfinished = () -> {
+            cluster.nodes().forEach(SimNode::start);
+            Optional<String> ofBacklog = backlog.flatMap(BacklogWorkload::unfinished);
+            return history.unfinished()
+                    .or(() -> ofBacklog)
+                    .or(workload::rivalry)
+                    .or(this::divergence)
+                    .or(() -> presence.violation(workload.clients()));
+        };
+        poll(unfinished, POLL_MILLIS)
+                .ifPresent(problem -> fail(history.violation().orElse(problem)));
+        finish(unfinished, GRACE_MILLIS, history);
         backlog.flatMap(BacklogWorkload::violation).ifPresent(RunCheck::fail);
     }
 
     /** Runs in steps until nothing is unfinished, and checks the history. */
     void finish(Supplier<Optional<String>> unfinished, long stepMillis, History history) {
-        poll(unfinished, stepMillis);
-        history.violation().or(unfinished).ifPresent(RunCheck::fail);
+        Optional<String> problem = poll(unfinished, stepMillis);
+        history.violation().or(() -> problem).ifPresent(RunCheck::fail);
     }
 
-    private void poll(Supplier<Optional<String>> unfinished, long stepMillis) {
+    /** Returns what is still unfinished at the deadline. */
+    private Optional<String> poll(Supplier<Optional<String>> unfinished, long stepMillis) {
         long deadline = scheduler.millis() + RECOVERY_MILLIS;
+        Optional<String> problem;
         do {
             scheduler.runFor(stepMillis);
-        } while (unfinished.get().isPresent() && scheduler.millis() < deadline);
+            problem = unfinished.get();
+        } while (problem.isPresent() && scheduler.millis() < deadline);
+        return problem;
     }
 
     /** Runs until nothing is unfinished, and fails if that takes too long. */
     void await(Supplier<Optional<String>> unfinished) {
-        poll(unfinished, POLL_MILLIS);
-        unfinished.get().ifPresent(RunCheck::fail);
+        poll(unfinished, POLL_MILLIS).ifPresent(RunCheck::fail);
     }
 
     /** In the end all nodes are members with the same retained messages, and every persistent session has its replicas. */

@@ -216,7 +216,8 @@ final class Timeline implements FaultTimeline {
     public long settledAfter(long millis) {
         long from = millis;
         while (intersects(unsteady, from, from + SETTLE_MILLIS)) {
-            from += SAMPLE_MILLIS;
+            int steady = unsteady.nextClearBit(unsteady.nextSetBit(index(from)));
+            from += (steady - index(from)) * SAMPLE_MILLIS;
         }
         return from + SETTLE_MILLIS;
     }
