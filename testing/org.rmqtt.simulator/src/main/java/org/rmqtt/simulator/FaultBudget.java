@@ -21,6 +21,9 @@ final class FaultBudget {
     /** The sessions that have not had two complete replicas since the last disk was lost. */
     private final Set<String> degraded = new TreeSet<>();
 
+    /** The sessions whose inbox outlives them. It gets no new replica, so a lost disk is never repaired for it. */
+    private final Set<String> ending = new TreeSet<>();
+
     private BooleanSupplier isDiskRepaired = () -> true;
     private long lostDisk;
 
@@ -31,12 +34,19 @@ final class FaultBudget {
         cluster.log().onCommit(command -> updateDegraded());
     }
 
+    /** A member of a shared group will end with a backlog. */
+    void expectHandover(String clientId) {
+        ending.add(clientId);
+    }
+
     /** A new replica is named before it has the backlog, which may be on one disk until the backfill ends. */
     private void updateDegraded() {
         if (isDiskRepaired()) {
             degraded.removeIf(clientId -> {
                 InboxPlace place = place(clientId);
-                return place == null || (place.copies().size() > 1 && !place.isBackfilling());
+                return place == null
+                        ? !ending.contains(clientId)
+                        : place.copies().size() > 1 && !place.isBackfilling();
             });
         } else {
             degradeAll();
@@ -44,6 +54,7 @@ final class FaultBudget {
     }
 
     private void degradeAll() {
+        degraded.addAll(ending);
         cluster.log().state().clients().stream()
                 .filter(client -> client.inbox() != null)
                 .forEach(client -> degraded.add(client.clientId()));

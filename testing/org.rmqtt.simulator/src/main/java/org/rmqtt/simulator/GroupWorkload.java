@@ -22,10 +22,10 @@ import org.rmqtt.state.Command;
 /** A member of a shared group has a backlog when its session ends. The other members must get every job. */
 final class GroupWorkload implements BacklogWorkload {
     static final String REACHED = "[a member of a shared group ended with a backlog]";
+    static final String LEAVER = "leaver";
 
     private static final String TOPIC = "pool";
     private static final String FILTER = "$share/pool/" + TOPIC;
-    private static final String LEAVER = "leaver";
 
     /** A backlog is handed over in much less. */
     private static final long HANDOVER_MILLIS = 10_000;

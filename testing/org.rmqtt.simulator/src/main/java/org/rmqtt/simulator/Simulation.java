@@ -75,6 +75,9 @@ public final class Simulation {
         timeline.setOverflows(new QueueOverflows(workload, timeline)::mayHaveDropped);
         List<FaultKind> swarm = Draws.swarm(dice, kinds, cluster.nodes().size());
         this.budget = new FaultBudget(cluster, timeline);
+        if (backlog.filter(GroupWorkload.class::isInstance).isPresent()) {
+            budget.expectHandover(GroupWorkload.LEAVER);
+        }
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
         new Durability(cluster, workload.clients(), timeline).watch();
         this.faults = Draws.faults(dice, swarm, cluster.nodes().size());
