@@ -239,6 +239,15 @@ final class EndedInboxes implements GroupHandovers.Replicas {
         }
     }
 
+    /** This node has dropped inboxes whose end a snapshot has hidden from it. If it was their primary, a follower waits for its report. */
+    void resign(List<Long> inboxes) {
+        if (!inboxes.isEmpty()) {
+            SessionLoop loop = hub.loop(0);
+            loop.execute(() -> inboxes.forEach(
+                    inbox -> sendToAll(loop, inbox, BackfillProto.newBuilder().setResigns(true))));
+        }
+    }
+
     // ---- this node stands by
 
     /** The last place of an inbox from which its primary fetches; null if it is not retained. */

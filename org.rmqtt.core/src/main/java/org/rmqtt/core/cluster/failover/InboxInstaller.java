@@ -98,7 +98,7 @@ public record InboxInstaller(InboxMover mover, ReplicaManager replicas, SessionR
     /** All sessions are installed and the routes have changed: drops the replicas that the state does not assign to this node. */
     public void finish(BrokerState state, NodeRef own) {
         replicas.ended().onStateInstalled();
-        replicas.store().follow(state.clients(), own);
+        replicas.ended().resign(replicas.store().follow(state.clients(), own));
         mover.runDeferred();
         replicas.scheduler().start();
     }

@@ -546,14 +546,21 @@ public final class ReplicaStore {
 
     // ---- this node comes into the cluster
 
-    /** This node follows the shared state from now on. A replica that two others have replaced is dropped; any other may be the last resort. */
-    public void follow(Collection<ClientRecord> all, NodeRef own) {
+    /**
+     * This node follows the shared state from now on. A replica that two others have replaced is dropped; any other may be the last resort.
+     *
+     * @return the inboxes that the state does not know, and whose entries are dropped
+     */
+    public List<Long> follow(Collection<ClientRecord> all, NodeRef own) {
         // this may be another cluster, whose inboxes have the same ids
         retained.clear();
         Map<Long, ClientRecord> known = new HashMap<>();
         all.stream()
                 .filter(client -> client.inbox() != null)
                 .forEach(client -> known.put(client.inbox().id(), client));
+        List<Long> unknown = places.keySet().stream()
+                .filter(inbox -> !known.containsKey(inbox) && mayHaveEntries(inbox))
+                .toList();
         for (long inbox : List.copyOf(places.keySet())) {
             ClientRecord client = known.get(inbox);
             places.computeIfPresent(
@@ -567,6 +574,7 @@ public final class ReplicaStore {
         known.values().stream()
                 .filter(client -> client.inbox().id() > own.incarnation())
                 .forEach(client -> begin(client));
+        return unknown;
     }
 
     /**
