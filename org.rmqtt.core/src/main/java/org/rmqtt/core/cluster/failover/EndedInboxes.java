@@ -239,7 +239,7 @@ final class EndedInboxes implements GroupHandovers.Replicas {
         }
     }
 
-    /** This node has dropped inboxes whose end a snapshot has hidden from it. If it was their primary, a follower waits for its report. */
+    /** This node has dropped inboxes whose end it has not observed. If it was their primary, a follower waits for its report. */
     void resign(List<Long> inboxes) {
         if (!inboxes.isEmpty()) {
             SessionLoop loop = hub.loop(0);
