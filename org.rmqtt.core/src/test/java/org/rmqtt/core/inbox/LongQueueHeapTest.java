@@ -74,9 +74,13 @@ class LongQueueHeapTest {
             queues.add(
                     new Inbox(process.shared, false).open(log, found.loader()).evicted());
         }
-        long peak = liveHeap() - before;
-        Reference.reachabilityFence(scan);
-        Reference.reachabilityFence(recovered);
+        long peak;
+        try {
+            peak = liveHeap() - before;
+        } finally {
+            Reference.reachabilityFence(scan);
+            Reference.reachabilityFence(recovered);
+        }
 
         assertThat(queues.stream().mapToInt(EvictedQueue::size).sum()).isEqualTo(ENTRIES);
         assertThat(peak).isLessThan(backlog.maxBytesPerEntry * ENTRIES + SLACK_BYTES);
@@ -114,7 +118,7 @@ class LongQueueHeapTest {
                 scan.take(location, payload(entry));
             }
 
-            entry.set = session + 1;
+            entry.set = session + 1L;
             entry.number = ++lastNumbers[session];
             entry.order = entry.number;
             entry.packetId = (int) (entry.number % 0xFFFF) + 1;
