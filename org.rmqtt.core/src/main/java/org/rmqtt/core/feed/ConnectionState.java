@@ -1,9 +1,8 @@
 package org.rmqtt.core.feed;
 
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -20,7 +19,7 @@ final class ConnectionState implements FeedState {
     private final String name;
 
     /** Confined to the loop. */
-    private final Set<CompletableFuture<Void>> commits = new HashSet<>();
+    private final List<CompletableFuture<Void>> commits = new ArrayList<>();
 
     ConnectionState(FeedConnection connection, String name) {
         this.connection = connection;
@@ -59,13 +58,14 @@ final class ConnectionState implements FeedState {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public CompletionStage<Void> commit() {
         CompletableFuture<Void> result = new CompletableFuture<>();
         connection.withState(
                 state -> {
                     commits.add(result);
                     state.commit(isCommitted -> {
-                        commits.remove(result);
+                        commits.removeIf(pending -> pending == result);
                         if (isCommitted) {
                             result.complete(null);
                         } else {
