@@ -57,7 +57,7 @@ final class DropRecordFile {
         if (rows.size() < lines.size()) {
             LOG.warn("Skipped {} unreadable drop records in {}", lines.size() - rows.size(), file);
         }
-        return rows;
+        return List.copyOf(rows);
     }
 
     private static @Nullable Row parse(String[] fields) {
