@@ -18,6 +18,7 @@ import org.rmqtt.itest.fixture.Tools;
  * @param broker the broker's address, as seen from there
  */
 public record AccessProbe(Path directory, List<String> machine, String broker) {
+    private static final String NO_RESPONSE = "000";
     private static final String OTHER_SITE = "https://other.example";
     private static final String AS_NOBODY = "setpriv --reuid 65534 --regid 65534 --clear-groups ";
     private static final String CURL = "curl -q --silent --noproxy '*' --output /dev/null --write-out '%{http_code}' ";
@@ -54,6 +55,15 @@ public record AccessProbe(Path directory, List<String> machine, String broker) {
         return run(prefix + CURL + options + " http://" + broker + ":" + port + path);
     }
 
+    /** Waits for the API itself to answer, because Karaf restarts Jetty when File Install first reads the feature's configuration. */
+    private String apiStatus(String prefix, int port, String path, String options) {
+        return statusOtherThan(List.of(NO_RESPONSE, "404", "503"), prefix, port, path, options);
+    }
+
+    private String statusOtherThan(List<String> absent, String prefix, int port, String path, String options) {
+        return until(path + " answers", () -> status(prefix, port, path, options), code -> !absent.contains(code));
+    }
+
     /** A client without a password is refused on port 1883, also under the name that the shipped rules mention. */
     void assertAnonymousClientsAreRefused() throws Exception {
         for (String options : List.of("", "-u dashboard", "-u dashboard -P guess")) {
@@ -84,12 +94,13 @@ public record AccessProbe(Path directory, List<String> machine, String broker) {
         // From inside the directory, so that the mode of the test's own directory does not hide the file.
         assertThat(run(dataDirectory, "LC_ALL=C " + AS_NOBODY + "cat admin-token"))
                 .isEqualTo("cat: admin-token: Permission denied");
-        assertThat(status(AS_NOBODY, httpPort, "/api/v1/clients", "")).isEqualTo("401");
-        assertThat(status(AS_NOBODY, httpPort, "/api/v1/backup", "-X POST -H 'Content-Type: application/json'"))
+        assertThat(apiStatus(AS_NOBODY, httpPort, "/api/v1/clients", "")).isEqualTo("401");
+        assertThat(apiStatus(AS_NOBODY, httpPort, "/api/v1/backup", "-X POST -H 'Content-Type: application/json'"))
                 .isEqualTo("401");
         // Karaf has no web console.
-        assertThat(status(AS_NOBODY, httpPort, "/system/console/bundles", "")).isIn("401", "404");
+        assertThat(statusOtherThan(List.of(NO_RESPONSE), AS_NOBODY, httpPort, "/system/console/bundles", ""))
+                .isIn("401", "404");
         String form = "-H 'Origin: " + OTHER_SITE + "' -d '{\"topic\":\"t\",\"payload\":\"x\"}'";
-        assertThat(status("", httpPort, "/api/v1/mqtt/publish", form)).isIn("401", "403");
+        assertThat(apiStatus("", httpPort, "/api/v1/mqtt/publish", form)).isIn("401", "403");
     }
 }
